@@ -521,6 +521,8 @@
               <onlyModified>true</onlyModified>
               <excludes>
                 <exclude>*.internal</exclude>
+                <!-- Only an override is gone. TableTarget still inherits the method from Target. -->
+                <exclude>dev.millrace.writer.TableTarget#foreignRows(java.lang.String,java.util.Set,java.util.Set)</exclude>
               </excludes>
               <!-- Signatures in a baseline name types that are no API, and that may no longer exist. -->
               <ignoreMissingClasses>true</ignoreMissingClasses>

@@ -7,7 +7,6 @@ pipelines:
     source:
       uri: "mongodb://mongo.example:27017/shop?replicaSet=rs0"
     sink:
-      # Millrace DELETES rows of existing tables that have the name of a collection: use an empty schema.
       type: postgres
       url: "postgresql://millrace@pg.example:5432/shop"
       schema: shop

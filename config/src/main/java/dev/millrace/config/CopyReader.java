@@ -5,6 +5,7 @@ import dev.millrace.engine.CopyPlan.HistoryLost;
 import dev.millrace.engine.CopyPlan.Snapshot;
 import dev.millrace.settings.Values;
 import dev.millrace.settings.Words;
+import java.util.List;
 import java.util.Optional;
 
 /** Reads the snapshot settings of one pipeline. */
@@ -29,7 +30,9 @@ final class CopyReader {
 
   CopyPlan read() {
     Snapshot snapshot = Words.of(Snapshot.class).in(pipeline, "snapshot").orElse(Snapshot.INITIAL);
-    Optional<HistoryLost> lost = Words.of(HistoryLost.class).in(pipeline, "on_history_lost");
+    Optional<HistoryLost> lost =
+        new Words<>(List.of(HistoryLost.RESNAPSHOT, HistoryLost.FAIL))
+            .in(pipeline, "on_history_lost");
     if (snapshot == Snapshot.NEVER && lost.equals(Optional.of(HistoryLost.RESNAPSHOT))) {
       pipeline.fault(
           "on_history_lost",

@@ -35,7 +35,8 @@ class SnapshotConfigTest extends ConfigFixture {
     assertThat(config.pipelines())
         .extracting(PipelineConfig::copy)
         .containsExactly(
-            new CopyPlan(Snapshot.INITIAL, 4, 32 << 20, true, HistoryLost.RESNAPSHOT),
+            new CopyPlan(
+                Snapshot.INITIAL, 4, 32 << 20, true, HistoryLost.RESNAPSHOT_UNLESS_RESTORED),
             new CopyPlan(Snapshot.ONLY, 64, 1 << 20, false, HistoryLost.FAIL),
             new CopyPlan(Snapshot.NEVER, 4, 32 << 20, true, HistoryLost.FAIL));
     assertThat(config.http().token()).contains(new Secret("hunter2"));

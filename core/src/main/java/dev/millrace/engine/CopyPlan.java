@@ -82,7 +82,7 @@ public record CopyPlan(
      * FAIL} for {@code NEVER}, because only a snapshot can make up for the lost changes.
      */
     public HistoryLost usuallyOnHistoryLost() {
-      return this == NEVER ? HistoryLost.FAIL : HistoryLost.RESNAPSHOT;
+      return this == NEVER ? HistoryLost.FAIL : HistoryLost.RESNAPSHOT_UNLESS_RESTORED;
     }
   }
 
@@ -90,6 +90,11 @@ public record CopyPlan(
   public enum HistoryLost {
     /** Resume from the present, take new snapshots, and remove the rows of deleted documents. */
     RESNAPSHOT,
+    /**
+     * As {@link #RESNAPSHOT}, but stop until {@code --overwrite} if the source was restored from a
+     * backup. The target may then have the only copy of the newer documents.
+     */
+    RESNAPSHOT_UNLESS_RESTORED,
     /** Stop with an error. */
     FAIL
   }
@@ -102,6 +107,18 @@ public record CopyPlan(
   public CopyPlan with(Overwrite request) {
     return new CopyPlan(
         snapshot, parallelism, prefetchBytes, commitPoints, commitEvery, historyLost, request);
+  }
+
+  /** Returns the plan for a log of events, from which a snapshot removes nothing. */
+  public CopyPlan forLog() {
+    return new CopyPlan(
+        snapshot,
+        parallelism,
+        prefetchBytes,
+        commitPoints,
+        commitEvery,
+        historyLost == HistoryLost.FAIL ? HistoryLost.FAIL : HistoryLost.RESNAPSHOT,
+        overwrite);
   }
 
   /** Whether the pipeline takes snapshots. */

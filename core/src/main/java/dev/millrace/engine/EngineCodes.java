@@ -44,9 +44,9 @@ public final class EngineCodes implements CodeSection {
                 + "never`, set `snapshot: initial` and restart. Then make the oplog larger."),
         new Code(
             "MR-SOURCE-RESTORED",
-            Reaction.HISTORY,
-            "MongoDB's history lacks a write that Millrace has seen. It was restored from a backup, or replaced by a new replica set of the same name.",
-            "With `resnapshot`, nothing: tables become equal to the restored data, except for rows that the settings keep. With `fail`, run `millrace position set --now`, `millrace restart` and `millrace snapshot`."),
+            Reaction.STOPS,
+            "MongoDB's history lacks a write that Millrace has seen. It was restored from a backup, or replaced by a new replica set of the same name. So the target may have the only copy of the newest documents. The pipeline takes a new snapshot instead if its file sets `on_history_lost: resnapshot`, or if its target is a log of events.",
+            "Back up the target, and add `--overwrite` once. With `on_history_lost: fail` or `snapshot: never`, run `millrace position set --now` and `millrace restart` instead: the rows then stay until a snapshot."),
         new Code(
             "MR-SINK-EMPTY",
             Reaction.CONTINUES,

@@ -194,11 +194,6 @@ public record CopyState(
         active, revision, listed, others, barrier, committed, consistent, edits, keptBy);
   }
 
-  /** Whether this is the state of a first start, which has not listed the source's collections. */
-  public boolean awaitsFirstListing() {
-    return active && !listed && !ClusterTime.isAfter(barrier, EARLIEST);
-  }
-
   public boolean isAnyPending() {
     return active && (!listed || SnapshotProgressMap.of(collections).isAnyPending());
   }

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *     snapshot is pending, and for a MongoDB view whose rows lag behind the change stream
  * @param wasComplete whether the table has all changes before {@code behindSince}
  * @param claimsTable whether the next snapshot may replace rows that the pipeline did not write,
- *     which is allowed at the pipeline's first start and with {@code --overwrite}
+ *     which {@code --overwrite} allows
  * @param repeats whether another snapshot must follow the running one, because this is a view that
  *     has changed meanwhile, and Millrace cannot tell in which rows
  * @param filterCheck unless it has passed, the snapshot waits and the table keeps its rows

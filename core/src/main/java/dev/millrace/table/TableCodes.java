@@ -32,7 +32,7 @@ public final class TableCodes implements CodeSection {
         new Code(
             "MR-ROWS-KEPT",
             Reaction.CONTINUES,
-            "A snapshot or a refresh removes nothing, because `operations` or `on_drop: keep` keeps rows without documents. These rows keep their old values, also private ones. Rows whose delete was missed stay too. Or a rename has replaced a collection whose rows are kept, and the message names the table that has them.",
+            "A snapshot or a refresh removes nothing, because `operations` or `on_drop: keep` keeps rows without documents. These rows keep their old values, also private ones. Rows whose delete was missed stay too. Or Millrace has set rows aside, and the message names the table that has them: the kept rows of a collection that a rename has replaced, or rows that another program has inserted.",
             "Usually nothing. `millrace snapshot --overwrite` DELETES all rows without documents."),
         new Code(
             "MR-MAPPING-UNUSED",
@@ -42,13 +42,13 @@ public final class TableCodes implements CodeSection {
         new Code(
             "MR-SINK-LEFTOVER",
             Reaction.CONTINUES,
-            "The target has documents of a collection that the source does not have, and no stored progress shows that this pipeline wrote them. They stay until the source has such a collection; then Millrace DELETES them, unless the target is MongoDB. The same holds for the rows of a view or a time series that the pipeline does not follow.",
-            "To keep them, exclude the collection from the pipeline. If you do not need them, delete their table or topic."),
+            "The target has documents of a collection that the source does not have, and no stored progress shows that this pipeline wrote them. Millrace leaves them there, as it does the rows of a view or a time series that the pipeline does not follow.",
+            "If you do not need them, delete their table or topic."),
         new Code(
             "MR-TABLE-FOREIGN",
             Reaction.CONTINUES,
-            "A collection is suspended, because another pipeline owns its table. A pipeline without snapshots waits for the owner's stop instead, or stops if that would not help. Any pipeline stops if the owner has the same name and another source. So does one with the name of a removed pipeline, if it lacks that one's kept rows or private fields.",
-            "Give the pipeline tables of its own, or exclude the collection. If it replaces the owner and has the same source, end the owner's process, or delete the owner from its file and reload: after `millrace stop`, a pipeline keeps its tables. To take the table in any case and DELETE the rows that this pipeline does not have, add `--overwrite` to `start`, `run` or `copy` once. If both pipelines keep rows of deleted documents, those stay."),
+            "A collection is suspended, because another pipeline owns its table, or another program has filled it. For a filled table, a pipeline that keeps deleted documents or a history stops instead. A pipeline without snapshots waits as a whole while the owner could give the table up, and stops otherwise. Any pipeline stops if the owner has the same name and another source. So does one with the name of a removed pipeline, if it lacks that one's kept rows or private fields.",
+            "Give the pipeline tables of its own, or exclude the collection. If it replaces the owner, and has the same source and rules for rows, end the owner's process, or delete the owner from its file and reload: after `millrace stop`, a pipeline keeps its tables. To take the table in any case and DELETE the rows that this pipeline does not have, add `--overwrite` to `start`, `run` or `copy` once. If both pipelines keep rows of deleted documents, those stay."),
         new Code(
             "MR-TABLE-LOST",
             Reaction.RETRIES,
@@ -113,13 +113,8 @@ public final class TableCodes implements CodeSection {
         new Code(
             "MR-TABLE-SEIZED",
             Reaction.CONTINUES,
-            "`--overwrite` takes a table from another pipeline. Unless both keep rows, it DELETES those that this pipeline does not have.",
-            "Exclude the collection from the other pipeline, or stop that."),
-        new Code(
-            "MR-TABLE-NARROWED",
-            Reaction.CONTINUES,
-            "A pipeline takes over a table whose former owner had another filter or view. Its snapshot DELETES the rows that it does not select.",
-            "If that is not intended, stop the pipeline with `millrace stop`, and give it tables of its own or exclude the collection. Then start the former owner once with `--overwrite`, and its snapshot restores the rows."),
+            "`--overwrite` takes a table from another pipeline or program. Unless both keep rows, it DELETES those that this pipeline does not have.",
+            "Make sure that the former writer no longer uses the table."),
         new Code(
             "MR-TABLE-INCOMPLETE",
             Reaction.CONTINUES,

@@ -78,6 +78,14 @@ public interface TargetDefaults {
             .collect(Collectors.toMap(it -> it, Namespace::toString));
   }
 
+  /**
+   * Whether the target holds the present documents, so that a snapshot replaces and deletes what it
+   * has. False for a log of events, to which a snapshot only adds.
+   */
+  default boolean mirrorsDocuments() {
+    return canBeAudited();
+  }
+
   /** Whether the target needs the whole document of an update, not only the changed fields. */
   default boolean needsDocuments() {
     return true;

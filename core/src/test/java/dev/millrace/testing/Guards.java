@@ -1,6 +1,8 @@
 package dev.millrace.testing;
 
+import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
+import dev.millrace.owner.internal.OccupiedTables;
 import dev.millrace.owner.internal.OwnSource;
 import dev.millrace.owner.internal.OwnerStore;
 import dev.millrace.owner.internal.Ownership;
@@ -9,6 +11,7 @@ import dev.millrace.owner.internal.Writer;
 import dev.millrace.sink.Sink;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 
 /** Does for a fenced sink what a start does about the owners of tables. */
@@ -27,7 +30,9 @@ public final class Guards {
             false,
             Optional.empty());
     ownership.register();
-    owning.guardWith(ownership.guard());
+    OccupiedTables occupied =
+        new OccupiedTables(ownership, owning, CopyState.NEW, Set.of(), owning::keepsHistory);
+    owning.guardWith(ownership.guard(occupied));
     return ownership;
   }
 

@@ -4,6 +4,7 @@ import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
+import dev.millrace.owner.internal.FilledTable;
 import dev.millrace.owner.internal.OwnerStore;
 import dev.millrace.owner.internal.OwningSink;
 import dev.millrace.owner.internal.TableGuard;
@@ -192,6 +193,17 @@ record HookedSink(Hooks hooks, Sink inner) implements Sink, SweepingSink, Owning
   @Override
   public boolean softDeletes() {
     return ((OwningSink) inner).softDeletes();
+  }
+
+  @Override
+  public Map<Namespace, FilledTable> filledTables(
+      Set<Namespace> collections, boolean includesRecorded) {
+    return ((OwningSink) inner).filledTables(collections, includesRecorded);
+  }
+
+  @Override
+  public boolean keepsHistory(Namespace collection) {
+    return ((OwningSink) inner).keepsHistory(collection);
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.millrace.wiring;
 import dev.millrace.api.PipelineInfo;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
+import dev.millrace.checkpoint.internal.scope.RestoredSource;
 import dev.millrace.client.ConfigurationMatch;
 import dev.millrace.client.RunningInstance;
 import dev.millrace.config.CheckpointConfig;
@@ -78,9 +79,7 @@ public final class Checks {
           findings,
           stored,
           new SourceSample(
-              sample.collections(),
-              sample.documents().stream().limit(limit).toList(),
-              sample.refusals()),
+              sample.uuids(), sample.documents().stream().limit(limit).toList(), sample.refusals()),
           ofTarget,
           ofViews);
     }
@@ -192,7 +191,7 @@ public final class Checks {
                 seconds < 0
                     ? "at least " + Wording.time(oplog.windowSeconds())
                     : "about " + Wording.time(seconds),
-                pipeline.copy().historyLost() == HistoryLost.RESNAPSHOT
+                pipeline.copy().historyLost() != HistoryLost.FAIL
                     ? "Millrace takes a new snapshot"
                     : "the pipeline cannot resume, and reports an error"));
   }
@@ -292,11 +291,18 @@ public final class Checks {
 
   private static Finding position(
       PipelineConfig pipeline, Preflight preflight, Optional<Checkpoint> stored) {
-    boolean again = pipeline.copy().historyLost() == HistoryLost.RESNAPSHOT;
-    return stored
-        .map(it -> preflight.position(it, again))
-        .orElseGet(
-            () -> Finding.ok("no resume position is stored: the first start begins as configured"));
+    if (stored.isEmpty()) {
+      return Finding.ok("no resume position is stored: the first start begins as configured");
+    }
+    HistoryLost reaction = pipeline.copy().historyLost();
+    Finding found = preflight.position(stored.get(), reaction != HistoryLost.FAIL);
+    // The only warnings are those of a lost position.
+    boolean needsConsent =
+        found.level() == Level.WARNING
+            && (found.code().equals(RestoredSource.CODE) || RestoredSource.isNotedIn(stored.get()))
+            && reaction == HistoryLost.RESNAPSHOT_UNLESS_RESTORED
+            && pipeline.target().mirrorsDocuments();
+    return needsConsent ? Finding.fault(RestoredSource.refusal()) : found;
   }
 
   /** Checks the target: writes the sample documents, and undoes that as far as possible. */

@@ -2,31 +2,33 @@ package dev.millrace.wiring;
 
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.config.PipelineConfig;
-import dev.millrace.engine.SettingChanges;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
-import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Nearest;
+import dev.millrace.owner.internal.OccupiedTables;
+import dev.millrace.owner.internal.OwnSource;
 import dev.millrace.source.CopySource.Listing;
 import dev.millrace.targets.Target;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Keeps a mistake in a mapping of names from deleting data. Users map a collection to another name
  * to protect what the target has under its own name. If the key is misspelt, the collection keeps
- * its name, and its snapshot deletes exactly that data.
+ * its name, and {@code --overwrite} deletes exactly that data.
  *
  * <p>A key may also name a collection that is created later. So a key without a collection is an
  * error only while a snapshot would delete data that the pipeline did not write.
@@ -70,8 +72,10 @@ record MappingCheck(Wiring wiring, PipelineConfig pipeline) {
       return Optional.empty();
     }
 
-    Set<String> endangered = foreignData(listed, progress);
-    endangered.addAll(interruptedSnapshots(stored, progress, unused.keySet()));
+    Map<Namespace, UUID> unwritten = new HashMap<>(OwnSource.uuidsIn(listed));
+    unwritten.keySet().removeAll(recorded(progress));
+    Set<String> endangered =
+        new TreeSet<>(new OwnerCheck(wiring, pipeline).foreignData(unwritten, stored).values());
     String cause = describe(unused, listed.collections().keySet());
     return Optional.of(
         endangered.isEmpty()
@@ -96,43 +100,9 @@ record MappingCheck(Wiring wiring, PipelineConfig pipeline) {
 
   /** The collections that the pipeline has begun to write. */
   private static Set<Namespace> recorded(CopyState progress) {
-    Set<Namespace> recorded = new HashSet<>();
-    progress
-        .collections()
-        .forEach((name, copy) -> {
-          if (!copy.isFound() && copy.status() != CollectionCopy.Status.NOT_COPYABLE) {
-            recorded.add(name);
-          }
-        });
+    Set<Namespace> recorded = new HashSet<>(progress.collections().keySet());
+    recorded.removeIf(it -> OccupiedTables.isUnlisted(it, progress));
     return recorded;
-  }
-
-  /**
-   * Returns the places in the target whose data the first snapshot of a collection would delete.
-   */
-  private Set<String> foreignData(Listing listed, CopyState progress) {
-    Set<Namespace> recorded = recorded(progress);
-    Set<Namespace> unwritten = listed.copyable().keySet();
-    unwritten.removeAll(recorded);
-    return new TreeSet<>(
-        pipeline.target().foreignRows(pipeline.name(), unwritten, recorded).values());
-  }
-
-  /**
-   * Returns the snapshots that would delete rows, and began before the mapping changed. The warning
-   * at the start of such a snapshot asks the user to stop it and to add a mapping.
-   */
-  private List<String> interruptedSnapshots(
-      Optional<Checkpoint> stored, CopyState progress, Set<String> settings) {
-    SettingChanges changes =
-        new SettingChanges(
-            stored,
-            pipeline.lastingSettings().stream().filter(it -> settings.contains(it.key())).toList());
-    return progress.collections().entrySet().stream()
-        .filter(it -> it.getValue().isPending() && it.getValue().replaces())
-        .filter(it -> changes.needSnapshot().contains(it.getKey()))
-        .map(it -> "the target of " + it.getKey())
-        .toList();
   }
 
   private static String describe(Map<String, Set<String>> unused, Set<Namespace> collections) {

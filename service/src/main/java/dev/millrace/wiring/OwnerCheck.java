@@ -12,14 +12,16 @@ import dev.millrace.model.Namespace;
 import dev.millrace.owner.internal.Claim;
 import dev.millrace.owner.internal.ExclusiveSink;
 import dev.millrace.owner.internal.ExclusiveTarget;
+import dev.millrace.owner.internal.FilledTable;
+import dev.millrace.owner.internal.FilledTables;
 import dev.millrace.owner.internal.FirstClaim;
+import dev.millrace.owner.internal.OccupiedTables;
 import dev.millrace.owner.internal.OwnSource;
 import dev.millrace.owner.internal.OwnedTables;
 import dev.millrace.owner.internal.OwnerMessages;
 import dev.millrace.owner.internal.OwnerStore;
 import dev.millrace.owner.internal.Owners;
 import dev.millrace.owner.internal.PipelineIdentity;
-import dev.millrace.owner.internal.Refusals;
 import dev.millrace.owner.internal.Succession;
 import dev.millrace.owner.internal.Writer;
 import dev.millrace.sink.Sink;
@@ -29,6 +31,8 @@ import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
 import dev.millrace.table.TableView;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,7 +44,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Finds out before a start which of a pipeline's tables belong to other pipelines. Changes nothing.
+ * Finds out before a start which of a pipeline's tables belong to other pipelines or programs.
+ * Changes nothing.
  */
 public record OwnerCheck(Wiring wiring, PipelineConfig pipeline) {
 
@@ -54,14 +59,94 @@ public record OwnerCheck(Wiring wiring, PipelineConfig pipeline) {
     if (pipeline.target() instanceof ExclusiveTarget) {
       refuseOtherPipeline();
     }
-    return withStore(
-            store -> {
+    CopyState progress = stored.map(Checkpoint::copy).orElse(CopyState.NONE);
+    return withView(
+            (store, tables) -> {
               Owners owners = Owners.read(store, stored);
-              return owners.hasOthers() || owners.hasPrivateNeighbour()
-                  ? findings(store, owners, stored.map(Checkpoint::copy).orElse(CopyState.NONE))
-                  : List.<Finding>of();
+              if (!owners.hasOthers() && !owners.hasPrivateNeighbour() && !pipeline.copy().isOn()) {
+                return List.<Finding>of();
+              }
+              Map<Namespace, UUID> listed = list(progress);
+              List<Finding> findings = new ArrayList<>(findings(store, owners, progress, listed));
+              Map<Namespace, String> refused = new TreeMap<>();
+              occupied(listed, progress, owners, tables)
+                  .forEach((name, it) -> {
+                    if (it instanceof FilledTable.Rows rows
+                        && rows.author() != FilledTable.Author.REPLACED_PROGRAM) {
+                      refused.put(
+                          name, OwnerMessages.occupied(store, rows.place(), pipeline.keepsRows()));
+                    }
+                  });
+              findings.addAll(errors(refused));
+              return findings;
             })
         .orElse(List.of());
+  }
+
+  private Map<Namespace, FilledTable> occupied(
+      Map<Namespace, UUID> listed, CopyState progress, Owners owners, FilledTables tables) {
+    Set<Namespace> names = new HashSet<>(pipeline.copy().isOn() ? listed.keySet() : Set.of());
+    names.removeIf(it -> OccupiedTables.hasConsent(progress.collections().get(it)));
+    return OccupiedTables.among(
+        names, listed::get, it -> OccupiedTables.isUnlisted(it, progress), owners, tables);
+  }
+
+  /**
+   * Finds the data of other programs and pipelines that snapshots of these collections would
+   * replace or delete.
+   *
+   * @return where the data is, such as {@code table users}
+   */
+  public Map<Namespace, String> foreignData(
+      Map<Namespace, UUID> listed, Optional<Checkpoint> stored) {
+    CopyState progress = stored.map(Checkpoint::copy).orElse(CopyState.NONE);
+    Set<Namespace> recorded = new HashSet<>(progress.collections().keySet());
+    recorded.removeIf(it -> OccupiedTables.isUnlisted(it, progress));
+    Map<Namespace, String> found =
+        new HashMap<>(pipeline.target().foreignRows(pipeline.name(), listed.keySet(), recorded));
+    withView(
+            (store, tables) -> {
+              Owners owners = Owners.read(store, stored);
+              Set<Namespace> ofOthers = new HashSet<>(listed.keySet());
+              ofOthers.removeIf(it -> owners.othersOf(it).isEmpty());
+              if (stored.isEmpty()) {
+                ofOthers.addAll(ofOtherSettings(store, owners, listed));
+              }
+              Map<Namespace, FilledTable> filled = occupied(listed, progress, owners, tables);
+              if (!ofOthers.isEmpty()) {
+                filled.putAll(tables.filledTables(ofOthers, /* includesRecorded= */ true));
+              }
+              return filled;
+            })
+        .orElse(Map.of())
+        .forEach((name, it) -> {
+          if (it instanceof FilledTable.Rows rows) {
+            found.put(name, rows.place());
+          }
+        });
+    found.keySet().removeIf(it -> OccupiedTables.hasConsent(progress.collections().get(it)));
+    return found;
+  }
+
+  /**
+   * Finds the tables that a pipeline of this name has filled by other rules, or from another
+   * collection. Without its checkpoint, no other check would notice that.
+   */
+  private List<Namespace> ofOtherSettings(
+      OwnerStore store, Owners owners, Map<Namespace, UUID> listed) {
+    List<Namespace> own = listed.keySet().stream().filter(owners::isOwn).toList();
+    if (own.isEmpty()) {
+      return own;
+    }
+    Succession succession = succession(store, owners, CopyState.NONE, listed);
+    return own.stream()
+        .filter(it ->
+            !owners.hasClaimed(it, listed.get(it)) || !succession.hasRulesOf(owners.self(), it))
+        .toList();
+  }
+
+  private Map<Namespace, UUID> list(CopyState progress) {
+    return OwnSource.uuidsIn(wiring.list(pipeline, progress.edits()));
   }
 
   /**
@@ -111,7 +196,7 @@ public record OwnerCheck(Wiring wiring, PipelineConfig pipeline) {
     if (released.isEmpty()) {
       return List.of();
     }
-    Map<Namespace, UUID> listed = OwnSource.uuidsIn(wiring.list(pipeline, CopyState.Edits.NONE));
+    Map<Namespace, UUID> listed = list(CopyState.NONE);
     Succession succession = succession(store, owners, CopyState.NONE, listed);
     List<Handover> handovers = new ArrayList<>();
     for (Claim each : released) {
@@ -139,6 +224,10 @@ public record OwnerCheck(Wiring wiring, PipelineConfig pipeline) {
   }
 
   private <T> Optional<T> withStore(Function<OwnerStore, T> work) {
+    return withView((store, tables) -> work.apply(store));
+  }
+
+  private <T> Optional<T> withView(BiFunction<OwnerStore, FilledTables, T> work) {
     Optional<TableView> opened;
     try {
       opened = pipeline.target().tables(pipeline.name());
@@ -147,12 +236,14 @@ public record OwnerCheck(Wiring wiring, PipelineConfig pipeline) {
       return Optional.empty();
     }
     try (TableView tables = opened.orElse(null)) {
-      return tables == null ? Optional.empty() : OwnedTables.ownersOf(tables).map(work);
+      return tables instanceof OwnedTables owned
+          ? owned.owners().map(store -> work.apply(store, owned))
+          : Optional.empty();
     }
   }
 
-  private List<Finding> findings(OwnerStore store, Owners owners, CopyState progress) {
-    Map<Namespace, UUID> listed = OwnSource.uuidsIn(wiring.list(pipeline, progress.edits()));
+  private List<Finding> findings(
+      OwnerStore store, Owners owners, CopyState progress, Map<Namespace, UUID> listed) {
     Map<Namespace, UUID> contested = new TreeMap<>(listed);
     contested.keySet().removeIf(it -> owners.othersOf(it).isEmpty());
     if (contested.isEmpty() && !owners.hasPrivateNeighbour()) {
@@ -168,7 +259,6 @@ public record OwnerCheck(Wiring wiring, PipelineConfig pipeline) {
             .ifPresent(it -> refused.put(name, firstClaim.refusal(it)));
       }
     }
-    Map<Namespace, String> narrowed = new TreeMap<>();
     Map<Namespace, String> shared = new TreeMap<>();
     Map<Namespace, String> passing = new TreeMap<>();
     contested.forEach((name, uuid) -> {
@@ -186,19 +276,19 @@ public record OwnerCheck(Wiring wiring, PipelineConfig pipeline) {
           name,
           "the table passes from %s, which no longer writes it"
               .formatted(OwnerMessages.described(others)));
-      if (pipeline.copy().isOn()) {
-        succession.lossOfRows(name).ifPresent(it -> narrowed.put(name, it));
-      }
     });
     List<Finding> findings = new ArrayList<>();
     OwnerMessages.grouped(passing).forEach(it -> findings.add(Finding.ok(it)));
-    OwnerMessages.grouped(narrowed)
-        .forEach(it -> findings.add(Finding.warning(OwnerMessages.NARROWED, it)));
     OwnerMessages.grouped(shared)
         .forEach(it -> findings.add(Finding.warning(OwnerMessages.SHARED, it)));
-    OwnerMessages.grouped(refused)
-        .forEach(it -> findings.add(Finding.fault(new Failure.Fatal(OwnerMessages.FOREIGN, it))));
+    findings.addAll(errors(refused));
     return findings;
+  }
+
+  private static List<Finding> errors(Map<Namespace, String> refusals) {
+    return OwnerMessages.grouped(refusals).stream()
+        .map(it -> Finding.fault(new Failure.Fatal(OwnerMessages.FOREIGN, it)))
+        .toList();
   }
 
   private Succession succession(
@@ -208,10 +298,7 @@ public record OwnerCheck(Wiring wiring, PipelineConfig pipeline) {
     try (Source source = opener.open(Optional.empty(), new StartFrom.Now(), progress.edits())) {
       Writer self = Writer.starting(store, source, origin, pipeline.keepsRows(), "");
       return new Succession(
-          store,
-          owners,
-          new OwnSource(self, origin.subset(), () -> Optional.of(listed)),
-          Refusals.stored(owners, progress));
+          store, owners, new OwnSource(self, origin.subset(), () -> Optional.of(listed)));
     }
   }
 }

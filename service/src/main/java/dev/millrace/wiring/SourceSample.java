@@ -10,6 +10,7 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
+import dev.millrace.owner.internal.OwnSource;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Chunk;
 import dev.millrace.source.CopySource.Entry;
@@ -21,20 +22,20 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.IntFunction;
 
 /**
  * What a check has read of the source, as a snapshot would read it.
  *
- * @param collections all that a snapshot can read
+ * @param uuids those of all collections that a snapshot can read
  * @param documents the first one of some collections
  * @param refusals of the collections that cannot be read
  */
 public record SourceSample(
-    Set<Namespace> collections, List<Change.Read> documents, List<Finding> refusals) {
-  static final SourceSample NONE = new SourceSample(Set.of(), List.of(), List.of());
+    Map<Namespace, UUID> uuids, List<Change.Read> documents, List<Finding> refusals) {
+  static final SourceSample NONE = new SourceSample(Map.of(), List.of(), List.of());
 
   private static final int MAX_DOCUMENTS = 500;
   private static final long MAX_BYTES = 32 << 20;
@@ -55,14 +56,20 @@ public record SourceSample(
             copied.put(name, it.uuid());
           }
         });
-    Map<Namespace, Entry.Copyable> unread = source.list(ClusterTime.NONE, copied).copyable();
+    CopySource.Listing listing = source.list(ClusterTime.NONE, copied);
+    Map<Namespace, Entry.Copyable> unread = listing.copyable();
     SourceSample sample =
-        new SourceSample(new TreeSet<>(unread.keySet()), new ArrayList<>(), new ArrayList<>());
+        new SourceSample(
+            new TreeMap<>(OwnSource.uuidsIn(listing)), new ArrayList<>(), new ArrayList<>());
     unread.keySet().removeAll(copied.keySet());
     if (!unread.isEmpty()) {
       sample.addFirstDocuments(source, unread, tolerated);
     }
     return sample;
+  }
+
+  public Set<Namespace> collections() {
+    return uuids.keySet();
   }
 
   private void addFirstDocuments(

@@ -106,7 +106,7 @@ public final class Wiring {
             limits.transactionBytes(),
             limits.saveEvery(),
             limits.stopWithin(),
-            pipeline.copy())
+            pipeline.target().mirrorsDocuments() ? pipeline.copy() : pipeline.copy().forLog())
         .gathering(pipeline.gather())
         .storing(pipeline.recordedSettings());
   }

@@ -86,7 +86,9 @@ class ConfigVariablesTest {
                 "HTTP_TOKEN", "hunter2"));
 
     assertThat(config.pipelines().getFirst().copy())
-        .isEqualTo(new CopyPlan(Snapshot.INITIAL, 4, 32 << 20, true, HistoryLost.RESNAPSHOT));
+        .isEqualTo(
+            new CopyPlan(
+                Snapshot.INITIAL, 4, 32 << 20, true, HistoryLost.RESNAPSHOT_UNLESS_RESTORED));
     assertThat(config.http().token()).contains(new Secret("hunter2"));
     assertThat(config.toString()).doesNotContain("hunter2");
     assertThat(

@@ -58,10 +58,12 @@ class CodesTest {
               "MR-POSTGRES-AWAY",
               "MR-POSTGRES-LOGIN",
               "MR-POSTGRES-PRIVILEGE"),
-          new Common("A table already exists", "MR-POSTGRES-OVER", "MR-POSTGRES-TABLE"),
+          new Common(
+              "A table belongs to another pipeline or program",
+              "MR-TABLE-FOREIGN",
+              "MR-POSTGRES-TABLE"),
           new Common("The target rejects a document", "MR-POSTGRES-MISFIT"),
           new Common("A column lacks values", "MR-POSTGRES-MISMATCH"),
-          new Common("Another pipeline owns a table", "MR-TABLE-FOREIGN"),
           new Common("Another instance has taken over", "MR-FENCED"),
           new Common("The oplog no longer has the position", "MR-HISTORY-LOST"),
           new Common(

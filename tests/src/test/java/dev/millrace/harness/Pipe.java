@@ -89,6 +89,7 @@ public final class Pipe implements AutoCloseable {
   private List<String> collections = List.of();
   private CopyPlan.Snapshot snapshot = CopyPlan.Snapshot.INITIAL;
   private CopyPlan.HistoryLost historyLost = CopyPlan.HistoryLost.RESNAPSHOT;
+  private CopyPlan.@Nullable Overwrite overwrite;
   private Secondaries secondaries = Secondaries.NONE;
   private Subset subset = Subset.ALL;
   private FullDocument fullDocument = FullDocument.LOOKUP;
@@ -156,6 +157,11 @@ public final class Pipe implements AutoCloseable {
 
   public Pipe stoppingWhenLost() {
     historyLost = CopyPlan.HistoryLost.FAIL;
+    return this;
+  }
+
+  public Pipe overwriting() {
+    overwrite = new CopyPlan.Overwrite(Set.of(), /* all= */ false);
     return this;
   }
 
@@ -273,7 +279,8 @@ public final class Pipe implements AutoCloseable {
                 32L << 20,
                 tellsCommitPoints,
                 Duration.ofMillis(20),
-                historyLost))
+                historyLost,
+                overwrite))
         .gathering(gather);
   }
 

@@ -38,6 +38,7 @@ final class CarefulOperator implements AutoCloseable {
     BLUE_AND_GREEN,
     MOVE_THE_SOURCE,
     CHANGE_A_SETTING,
+    TAKE_A_SNAPSHOT,
     STOP_DURING_AN_OUTAGE,
     STOP_START_AND_RELOAD_UNDER_LOAD,
     DOWNTIME_BESIDE_A_WAITING_PIPELINE
@@ -66,8 +67,11 @@ final class CarefulOperator implements AutoCloseable {
     if (random.nextBoolean()) {
       log.add("COPY");
       copy();
+      startUnderNewName();
+      consentToOtherRules();
+    } else {
+      startUnderNewName();
     }
-    startUnderNewName();
     writeAndCheck();
     for (int round = 0; round < rounds; round++) {
       List<Step> steps = new ArrayList<>(List.of(Step.values()));
@@ -128,6 +132,14 @@ final class CarefulOperator implements AutoCloseable {
           start(name);
         } else {
           startUnderNewName();
+          consentToOtherRules();
+        }
+      }
+      case TAKE_A_SNAPSHOT -> {
+        if (kind != Kind.STREAM) {
+          current.awaitSnapshots();
+          MovingSource.COLLECTIONS.forEach(current::requestSnapshot);
+          current.awaitSnapshots();
         }
       }
       case STOP_DURING_AN_OUTAGE -> {
@@ -196,14 +208,27 @@ final class CarefulOperator implements AutoCloseable {
 
   private void deployBesideTheOwner() throws IOException {
     Neighbour blue = current;
-    if (random.nextInt(3) == 0) {
+    boolean hasOtherRules = random.nextInt(3) == 0;
+    if (hasOtherRules) {
       masked.add("field" + masked.size());
     }
     startUnderNewName();
     source.write(random);
-    assertThat(awaitAdvice()).contains("stop it");
+    assertThat(awaitAdvice()).contains(hasOtherRules ? "--overwrite" : "stop it");
     awaitRows();
     blue.close();
+    if (hasOtherRules) {
+      current.startOverwriting();
+    }
+  }
+
+  private void consentToOtherRules() {
+    if (kind == Kind.STREAM) {
+      // A pipeline without snapshots meets a table only with its first change.
+      source.write(random);
+    }
+    assertThat(awaitAdvice()).contains("--overwrite");
+    current.startOverwriting().awaitSnapshots();
   }
 
   private void startUnderNewName() throws IOException {

@@ -1,6 +1,7 @@
 package dev.millrace.owners;
 
 import static dev.millrace.owners.DrawnSource.COLLECTIONS;
+import static dev.millrace.owners.DrawnSource.OCCUPIED;
 
 import dev.millrace.cli.Ran;
 import java.io.IOException;
@@ -22,6 +23,8 @@ record CarelessUser(
     DROP,
     DROP_VIEW,
     DROP_DATABASE,
+    USE_AN_OCCUPIED_NAME,
+    TRIAL,
     OVERWRITE,
     REPAIR,
     REPAIR_WITHOUT_SELECTION,
@@ -70,6 +73,16 @@ record CarelessUser(
       case DROP -> change(source, "drop " + name, () -> source.drop(name));
       case DROP_VIEW -> change(source, "create and drop a view", source::createAndDropView);
       case DROP_DATABASE -> change(source, "drop the database", source::dropDatabase);
+      case USE_AN_OCCUPIED_NAME -> useOccupiedName(source, name);
+      case TRIAL -> {
+        stop(pipeline);
+        String rules =
+            anyOf(
+                List.of("filter: {_id: 0}", "projection: {label: 0}", "private: {mask: [label]}"));
+        log.add("try %s on the tables of %s".formatted(rules, pipeline.name()));
+        target.tryOut(pipeline, rules);
+        target.check();
+      }
       case OVERWRITE -> {
         stop(pipeline);
         log.add("start %s with --overwrite".formatted(pipeline));
@@ -87,6 +100,23 @@ record CarelessUser(
         finish(target.copy(source));
       }
     }
+  }
+
+  /** The collection ends with the step, so no {@code --overwrite} ever covers its table. */
+  private void useOccupiedName(DrawnSource source, String other) {
+    write(source, other);
+    switch (random.nextInt(3)) {
+      case 0 -> write(source, OCCUPIED);
+      case 1 -> change(source, "$out to " + OCCUPIED, () -> source.out(other, OCCUPIED));
+      default -> {
+        target.noteRename(source, Set.of(other));
+        change(
+            source,
+            "rename %s to %s".formatted(other, OCCUPIED),
+            () -> source.rename(other, OCCUPIED));
+      }
+    }
+    change(source, "drop " + OCCUPIED, () -> source.drop(OCCUPIED));
   }
 
   private void startAll() throws IOException {

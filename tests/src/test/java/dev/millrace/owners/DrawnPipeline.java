@@ -51,7 +51,8 @@ record DrawnPipeline(String name, DrawnSource source, List<String> tables) {
       return "exclude: "
           + NAMES.stream().filter(it -> !it.equals(name)).map(DrawnPipeline::markerOf).toList();
     }
-    return "collections: [%s, %s]".formatted(marker(), String.join(", ", tables));
+    return "collections: [%s, %s, %s]"
+        .formatted(marker(), DrawnSource.OCCUPIED, String.join(", ", tables));
   }
 
   @Override

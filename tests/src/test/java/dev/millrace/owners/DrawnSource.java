@@ -23,6 +23,10 @@ final class DrawnSource implements AutoCloseable {
   static final List<String> COLLECTIONS = List.of("orders", "products", "upload");
   static final String VIEW = "report";
   static final String VIEWED = "orders";
+
+  /** Every pipeline of collections selects this name, and another program has a table of it. */
+  static final String OCCUPIED = "contracts";
+
   private static final int IDS = 5;
 
   final String name;

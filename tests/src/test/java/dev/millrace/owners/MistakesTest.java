@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class MistakesTest {
   private static final long SEED = Long.getLong("mistakes.seed", 1);
   private static final int RUNS = Integer.getInteger("mistakes.runs", Repeats.of(2, 3, 30));
-  private static final int STEPS = Integer.getInteger("mistakes.steps", Repeats.of(16, 64));
+  private static final int STEPS = Integer.getInteger("mistakes.steps", Repeats.of(18, 72));
   private static final String TARGETS =
       System.getProperty("mistakes.targets", "sqlite,postgres,mongodb");
 
@@ -66,7 +66,7 @@ class MistakesTest {
   @ParameterizedTest
   @MethodSource("runs")
   @Repetition(except = "sqlite")
-  void withoutATakeoverNoPipelineChangesARowOfAnother(String type, long seed) {
+  void nothingIsDestroyedWithoutConsent(String type, long seed) {
     // The first numbers of neighbouring seeds are alike, so draw another seed.
     Random random = new Random(new Random(seed).nextLong());
     String database = Lab.freshName("mistakes");
@@ -111,7 +111,7 @@ class MistakesTest {
             new MovingSource(database, kind, seed % 2 == 0 ? servers.reversed() : servers);
         SharedTarget target = target(type, database);
         CarefulOperator operator = new CarefulOperator(folder, kind, source, target, random)) {
-      operator.act(Math.ceilDiv(STEPS, 16), log);
+      operator.act(Math.ceilDiv(STEPS, 18), log);
     } catch (Exception | AssertionError e) {
       throw repeatable(e, type, seed, log);
     }

@@ -9,6 +9,7 @@ import dev.millrace.config.ConfigReader;
 import dev.millrace.config.ConfigResult;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
+import dev.millrace.engine.CopyRequest;
 import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
@@ -134,6 +135,22 @@ final class Neighbour implements AutoCloseable {
   Neighbour awaitConsistent() {
     await().atMost(Patience.LIMIT).until(() -> supervisor.copy().commit().consistent());
     return this;
+  }
+
+  /** Waits until each snapshot is complete, or its collection suspended. */
+  void awaitSnapshots() {
+    await()
+        .atMost(Patience.LIMIT)
+        .until(
+            supervisor::copy,
+            view ->
+                (view.listed() || !view.active())
+                    && view.collections().stream()
+                        .noneMatch(it -> !it.suspended() && it.status().isPending()));
+  }
+
+  void requestSnapshot(String collection) {
+    supervisor.request(new CopyRequest.Again(List.of(collection))).join();
   }
 
   PipelineState state() {

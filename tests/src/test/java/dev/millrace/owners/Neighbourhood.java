@@ -25,6 +25,8 @@ final class Neighbourhood implements AutoCloseable {
   private static final Duration PATIENCE =
       Duration.ofSeconds(Long.getLong("mistakes.patience", Patience.SECONDS));
 
+  private static final String PLANTED = "the only copy";
+
   private final Path folder;
   private final SharedTarget target;
   private final List<DrawnPipeline> known;
@@ -34,7 +36,12 @@ final class Neighbourhood implements AutoCloseable {
           .map(TableModel::new)
           .toList();
 
-  Neighbourhood(Path folder, SharedTarget target, List<DrawnPipeline> pipelines) {
+  /** Whether the command of the present step has the purpose of replacing rows. */
+  private boolean hasConsent;
+
+  Neighbourhood(Path folder, SharedTarget target, List<DrawnPipeline> pipelines)
+      throws SQLException {
+    target.reader().plant(DrawnSource.OCCUPIED, PLANTED);
     this.folder = folder;
     this.target = target;
     this.known = new ArrayList<>(pipelines);
@@ -49,6 +56,7 @@ final class Neighbourhood implements AutoCloseable {
   }
 
   void overwrite(DrawnPipeline pipeline) throws IOException {
+    hasConsent = true;
     prepare(pipeline).startOverwriting();
     models.forEach(it -> it.overwrittenBy(pipeline, labels(it.table)));
   }
@@ -65,7 +73,31 @@ final class Neighbourhood implements AutoCloseable {
     models.forEach(it -> it.stopped(pipeline));
   }
 
+  /**
+   * Runs other rules under another name on the tables of a pipeline that is down. The models know
+   * no such pipeline, so any change that it makes fails the next check.
+   */
+  void tryOut(DrawnPipeline owner, String rules) throws IOException {
+    List<String> tables =
+        models.stream()
+            .filter(it -> it.hasRowsOf(owner) && !it.table.equals(DrawnSource.VIEW))
+            .map(it -> it.table)
+            .toList();
+    if (tables.isEmpty()) {
+      return;
+    }
+    try (Neighbour trial =
+        new Neighbour(
+            folder,
+            "{name: trial, source: {uri: '%s', collections: %s, %s}, sink: {%s}}"
+                .formatted(owner.source().uri, tables, rules, target.sink()))) {
+      trial.start();
+      tables.forEach(trial::awaitSuspended);
+    }
+  }
+
   Ran repair(DrawnPipeline pipeline) throws IOException {
+    hasConsent = true;
     try (Neighbour file = new Neighbour(folder, pipeline.yaml(target.sink()))) {
       return runAs(pipeline, () -> file.command("verify", "--repair", "--wait", "1s"));
     }
@@ -120,6 +152,20 @@ final class Neighbourhood implements AutoCloseable {
           assertThat(models).allMatch(TableModel::isCurrent, "equal to the owner's source");
         });
     models.forEach(TableModel::caughtUp);
+    assertNothingIsDestroyed();
+  }
+
+  /** Millrace deletes or overwrites a row only if its source has done so, or the user said so. */
+  private void assertNothingIsDestroyed() {
+    assertThat(labels(DrawnSource.OCCUPIED)).as("another program's rows").containsExactly(PLANTED);
+    for (TableModel model : models) {
+      Set<String> lost = model.takeLostRows();
+      lost.removeIf(row ->
+          hasConsent
+              || known.stream().noneMatch(it -> it.source().rows(model.table).contains(row)));
+      assertThat(lost).as("rows that %s has lost, and their source still has", model).isEmpty();
+    }
+    hasConsent = false;
   }
 
   private void assertCaughtUp(DrawnPipeline pipeline, String mark) {

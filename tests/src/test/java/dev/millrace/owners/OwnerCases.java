@@ -123,12 +123,10 @@ abstract class OwnerCases {
   }
 
   @Test
-  void aRefusedPipelineWithAFilterStaysRefusedAfterBothWereDown() throws IOException {
+  void aPipelineWithAFilterGetsNoTableOfAnOwnerThatIsDown() throws IOException {
     insert(production, "users", 0, 5);
     Neighbour main = ofProduction("main", "").start().awaitConsistent();
-    Neighbour europe = ofProduction("europe", ", filter: {n: 1}").start();
-    europe.awaitSuspended("users");
-    europe.close();
+    Neighbour europe = ofProduction("europe", ", filter: {n: 1}");
     main.close();
 
     assertThat(europe.command("check").out()).contains("MR-TABLE-FOREIGN", "filter", "not ready");

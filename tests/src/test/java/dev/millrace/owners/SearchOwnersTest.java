@@ -57,6 +57,6 @@ class SearchOwnersTest extends StorageOwnerCases {
 
     search.call(
         "DELETE ~b_orders/_alias/" + reason.replaceAll(".*remove the alias ([-\\w]+).*", "$1"));
-    other.start().awaitRows("orders", 2);
+    other.startOverwriting().awaitRows("orders", 2);
   }
 }

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.bson.Document;
 
 /**
  * The target of {@link MistakesTest}, which it reads with the database's own driver.
@@ -24,6 +25,9 @@ record SharedTarget(String sink, List<String> arguments, Reader reader) implemen
   interface Reader extends AutoCloseable {
     /** Empty if the table does not exist. Can fail while a pipeline drops or renames it. */
     Set<String> labels(String table) throws SQLException;
+
+    /** Creates a table as another program would, with one row that has this label. */
+    void plant(String table, String label) throws SQLException;
 
     /** The pipelines that count as running for a successor on another machine. */
     List<String> unstopped() throws SQLException;
@@ -71,6 +75,16 @@ record SharedTarget(String sink, List<String> arguments, Reader reader) implemen
 
   private record SqlReader(Connection connection, String listColumns) implements Reader {
     @Override
+    public void plant(String table, String label) throws SQLException {
+      Queries.execute(
+          connection,
+          "CREATE TABLE %s (id TEXT PRIMARY KEY, document JSON, version TEXT, label TEXT)"
+              .formatted(table));
+      Queries.execute(
+          connection, "INSERT INTO %s VALUES ('0', '{}', NULL, '%s')".formatted(table, label));
+    }
+
+    @Override
     public List<String> unstopped() throws SQLException {
       return Queries.texts(connection, "SELECT pipeline FROM millrace_pipelines WHERE run <> ''");
     }
@@ -89,6 +103,11 @@ record SharedTarget(String sink, List<String> arguments, Reader reader) implemen
   }
 
   private record MongoReader(MongoDatabase database, MongoDatabase state) implements Reader {
+    @Override
+    public void plant(String table, String label) {
+      database.getCollection(table).insertOne(new Document("_id", 0).append("label", label));
+    }
+
     @Override
     public List<String> unstopped() {
       return state

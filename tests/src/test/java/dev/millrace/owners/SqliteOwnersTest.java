@@ -50,89 +50,50 @@ class SqliteOwnersTest extends SqlOwnerCases {
     shop.awaitRows("users", 3).awaitConsistent();
   }
 
-  @Test
-  void aRivalWithAFilterDoesNotGetTheTableWhileItsOwnerRestarts() throws Exception {
-    insert(production, "orders", 0, 5);
-    Neighbour shop = ofProduction("shop", "").start().awaitConsistent();
-    Neighbour rival = ofProduction("rival", ", filter: {n: 1}").start();
-    rival.awaitSuspended("orders");
-    rival.close();
-
-    shop.close();
-
-    rival.start();
-    assertThat(query("SELECT pipeline FROM millrace_owners")).containsExactly("shop");
-  }
-
-  @Test
-  void aRefusalThatAnEarlierReleaseHasNotRecordedCountsToo() throws Exception {
-    insert(production, "orders", 0, 5);
-    Neighbour shop = ofProduction("shop", "").start().awaitConsistent();
-    Neighbour rival = ofProduction("rival", ", filter: {n: 1}").start();
-    rival.awaitSuspended("orders");
-    // The checkpoint of a later batch shows that the snapshot is still due.
-    insert(production, "users", 1, 2);
-    rival.awaitRows("users", 1).close();
-    shop.close();
-    execute(
-        "UPDATE millrace_pipelines SET rules = substr(rules, 1, instr(rules, ' ~') - 1) WHERE pipeline = 'rival'");
-
-    rival.start();
-
-    assertThat(query("SELECT rules FROM millrace_pipelines WHERE pipeline = 'rival'").getFirst())
-        .contains("~refused", "orders");
-    assertThat(rival.command("check").out()).contains("MR-TABLE-FOREIGN", "filter");
-  }
-
-  @Test
-  void aRefusedPipelineWithoutSnapshotsStaysRefusedToo() throws Exception {
-    insert(production, "orders", 0, 2);
-    Neighbour shop = ofProduction("shop", "").start().awaitConsistent();
-    Neighbour rival = pipeline("rival", Lab.mongo(), ", filter: {n: 2}", "", ", snapshot: never");
-    rival.start();
-    insert(production, "orders", 2, 3);
-    await().until(() -> rival.state().detail().contains("filter"));
-    rival.close();
-    shop.close();
-
-    assertThat(rival.command("check").out()).contains("MR-TABLE-FOREIGN", "filter");
-  }
-
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
-      value = {"''|, projection: {a: 0}", ", projection: {a: 0}|, projection: {b: 0}"})
-  void blueAndGreenWithEqualFiltersNeedNoConsent(String ofBlue, String ofGreen) throws Exception {
+      textBlock =
+          """
+          ', filter: {n: 1}'       | ', filter: {n: 1}'                     | true
+          ', private: {mask: [n]}' | ', private: {mask: [n]}'               | true
+          ''                       | ', private: {collections: {x: {mask: [n]}}}' | true
+          ''                       | ', filter: {n: 1}'                     | false
+          ', filter: {n: 1}'       | ''                                     | false
+          ', filter: {n: 1}'       | ', filter: {n: 1}, projection: {n: 0}' | false
+          ''                       | ', private: {mask: [n]}'               | false
+          ''                       | ', operations: [insert, update, replace]' | false
+          """)
+  void theTableOfAnOwnerThatIsDownPassesOnlyByTheSameRules(
+      String ofOwner, String ofNext, boolean passes) throws Exception {
     insert(production, "orders", 0, 5);
-    Neighbour blue = ofProduction("blue", ", filter: {n: 1}" + ofBlue).start().awaitConsistent();
-    Neighbour green = ofProduction("green", ", filter: {n: 1}" + ofGreen).start();
-    assertThat(green.awaitSuspended("orders")).contains("stop it");
-    blue.close();
+    ofProduction("owner", ofOwner).start().awaitConsistent().close();
+    Neighbour next = ofProduction("next", ofNext);
 
-    assertThat(green.command("check").out())
-        .contains("the table passes")
-        .doesNotContain("MR-TABLE-");
-    // Release 1.2.0 has stored no details.
-    execute(
-        "UPDATE millrace_pipelines SET rules = substr(rules, 1, instr(rules, ' ~') - 1) WHERE pipeline = 'blue'");
-    assertThat(green.command("check").out()).doesNotContain("MR-TABLE-");
+    assertThat(next.command("check").out()).contains(passes ? "the table passes" : "--overwrite");
+    next.start();
+    if (passes) {
+      next.awaitConsistent();
+    } else {
+      assertThat(next.awaitSuspended("orders")).contains("pipeline owner", "--overwrite");
+    }
+
+    assertThat(query("SELECT pipeline FROM millrace_owners"))
+        .containsExactly(passes ? "next" : "owner");
   }
 
   @Test
-  void aSuccessorWarnsOfTheRowsAndTablesThatItDoesNotContinue() throws Exception {
+  void aSuccessorWarnsOfTheTablesThatItDoesNotContinue() throws Exception {
     production.getCollection("orders").insertOne(Document.parse("{n: 1, items: [{a: 1}]}"));
     insert(production, "orders", 2, 4);
     String related = ", collections: {orders: {child_tables: [items], history: true}}";
     pipeline("old", Lab.mongo(), "", related, "").start().awaitConsistent().close();
-    Neighbour next =
-        pipeline("next", Lab.mongo(), ", filter: {n: 1}", ", table: 'live_{collection}'", "");
-    assertThat(next.command("check").out()).contains("MR-TABLE-NARROWED");
+    Neighbour next = pipeline("next", Lab.mongo(), "", ", table: 'live_{collection}'", "");
 
     try (LoggedWarnings log = new LoggedWarnings()) {
       next.start().awaitConsistent();
 
-      assertThat(log.text())
-          .contains("MR-TABLE-NARROWED", "orders__items", "orders_history", "live_orders");
+      assertThat(log.text()).contains("orders__items", "orders_history", "live_orders");
     }
   }
 
@@ -150,18 +111,15 @@ class SqliteOwnersTest extends SqlOwnerCases {
   }
 
   @Test
-  void aRefusalCountsForLaterTablesOfTheOwnerButNotForOneThatTheUserHasDropped() throws Exception {
+  void otherRulesDoNotMatterForATableThatTheUserHasDropped() throws Exception {
     insert(production, "january", 0, 3);
-    Neighbour shop = ofProduction("shop", "").start().awaitConsistent();
-    Neighbour rival = ofProduction("rival", ", filter: {n: 1}").start();
-    rival.awaitSuspended("january");
-    rival.close();
     insert(production, "february", 0, 3);
-    shop.awaitRows("february", 3).close();
+    ofProduction("shop", "").start().awaitConsistent().close();
+    Neighbour rival = ofProduction("rival", ", filter: {n: 1}");
     execute("DROP TABLE january");
 
     assertThat(rival.start().awaitSuspended("february")).contains("filter");
-    assertThat(rival.command("check").out()).contains("january: the table passes");
+    rival.awaitRows("january", 1);
   }
 
   @Test
@@ -244,12 +202,14 @@ class SqliteOwnersTest extends SqlOwnerCases {
     Neighbour shop = ofProduction("shop", ", private: {collections: {users: {mask: [n]}}}");
     shop.start().awaitConsistent().close();
 
-    Neighbour trial = ofProduction("trial", ", filter: {n: 0}").start();
+    Neighbour trial = ofProduction("trial", "").start();
     assertThat(trial.awaitSuspended("users")).contains("private fields");
-    trial.awaitRows("orders", 1).close();
+    insert(production, "orders", 2, 3);
+    trial.awaitRows("orders", 3).close();
+    insert(production, "orders", 3, 4);
     assertThat(query("SELECT n FROM users")).containsExactly("***");
 
-    shop.start().awaitRows("orders", 2);
+    shop.start().awaitRows("orders", 4);
   }
 
   @Test
@@ -340,14 +300,16 @@ class SqliteOwnersTest extends SqlOwnerCases {
   void anOwnersRecordWithoutPathsProtectsOnlyItsPrivateFields() throws Exception {
     insert(production, "orders", 0, 2);
     insert(production, "users", 0, 1);
-    ofProduction("old", ", filter: {n: 0}, private: {collections: {users: {mask: [n]}}}")
+    ofProduction("old", ", filter: {n: {$gt: 0}}, private: {collections: {users: {mask: [n]}}}")
         .start()
         .awaitConsistent()
         .close();
     // 1.1.0 stored only the first word.
     execute("UPDATE millrace_pipelines SET rules = substr(rules, 1, instr(rules, ' ') - 1)");
 
-    Neighbour next = ofProduction("next", "").start().awaitRows("orders", 2);
+    insert(production, "orders", 2, 3);
+
+    Neighbour next = ofProduction("next", ", filter: {n: {$gt: 0}}").start().awaitRows("orders", 2);
     assertThat(next.awaitSuspended("users")).contains("may hide private fields");
   }
 }

@@ -34,6 +34,9 @@ final class TableModel {
 
   private Set<String> rows = Set.of();
 
+  /** The rows before the present step. */
+  private Set<String> settledRows = Set.of();
+
   TableModel(String table) {
     this.table = table;
   }
@@ -66,6 +69,21 @@ final class TableModel {
         filling.remove(pipeline.name());
       }
     }
+  }
+
+  /** Ends a step, and returns the rows that it has deleted or overwritten. */
+  Set<String> takeLostRows() {
+    Set<String> lost = new HashSet<>(settledRows);
+    lost.removeAll(rows);
+    settledRows = rows;
+    return lost;
+  }
+
+  boolean hasRowsOf(DrawnPipeline pipeline) {
+    return possibleOwners.keySet().equals(Set.of(pipeline.name()))
+        && selects(pipeline)
+        && hasDocuments(pipeline)
+        && !rows.isEmpty();
   }
 
   /** Call it after a start with {@code --overwrite}, with the rows of that moment. */

@@ -57,7 +57,7 @@ class OlderTableTest extends Scenario {
   void olderTableGetsChangesOnlyAfterItsSnapshot() throws Exception {
     makeOlderTable("{\"_id\": 77, \"text\": \"of a copy long ago\"}");
     Origin origin = origin().fill("a", 0, 40).fill("b", 0, 40);
-    Pipe pipe = pipe(Pipe.Target.SQLITE);
+    Pipe pipe = pipe(Pipe.Target.SQLITE).overwriting();
     pipe.hooks.rowsPerChunk(10);
     try (Gate third =
         pipe.hooks.hold(Point.BEFORE_CHUNK, Moment.after(2, Moment.of(pipe.named("a"))))) {

@@ -38,9 +38,15 @@ class UpgradeFromB59a5f04Test extends UpgradeFixture {
 
   @ParameterizedTest
   @ValueSource(strings = {"postgres", "sqlite", "mongodb"})
-  void aSuccessorGetsOnlyTheTableWhosePrivateFieldsItHides(String target) {
-    assertThat(relay.said()).contains("successor_%s takes over shop.users:".formatted(target));
-    relay.awaitSaid("MR-TABLE-FOREIGN: pipeline successor_%s: shop.leads:".formatted(target));
+  void theOwnersPrivatePathsShowWhichFieldsASuccessorWouldExpose(String target) {
+    String refusal = "MR-TABLE-FOREIGN: pipeline successor_%s: shop.%s:";
+    relay.awaitSaid(refusal.formatted(target, "users"));
+    relay.awaitSaid(refusal.formatted(target, "leads"));
+
+    // The successor masks a further field of users, and none of leads.
+    assertThat(relay.said())
+        .containsPattern(refusal.formatted(target, "users") + ".*other private fields")
+        .containsPattern(refusal.formatted(target, "leads") + ".*this pipeline would show");
   }
 
   @Test

@@ -54,6 +54,10 @@ final class ChangedRows {
     this.asked = asked;
   }
 
+  static ChangedRows none(VerificationParts parts) {
+    return new ChangedRows(parts.tables(), Map.of(), Map.of());
+  }
+
   /**
    * Reads all changes after the checkpoint, up to a cluster time.
    *

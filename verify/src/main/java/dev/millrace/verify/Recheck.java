@@ -1,6 +1,7 @@
 package dev.millrace.verify;
 
 import dev.millrace.checkpoint.CheckpointStore.Stored;
+import dev.millrace.checkpoint.internal.scope.RestoredSource;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CopyState;
@@ -237,6 +238,11 @@ final class Recheck {
     } catch (MillraceException e) {
       if (!(e.failure() instanceof Failure.PositionLost)) {
         throw e;
+      }
+      if (e.failure().code().equals(RestoredSource.CODE) || RestoredSource.isNotedIn(checkpoint)) {
+        // The pipeline cannot resume from its position, so it will deliver no change of these rows.
+        progress.say("MongoDB was restored from a backup, so the target can have the newer data");
+        return Optional.of(ChangedRows.none(parts));
       }
       progress.say(
           "MongoDB no longer has all changes after the pipeline's resume position, so Millrace cannot tell differences from changes that are not delivered yet");

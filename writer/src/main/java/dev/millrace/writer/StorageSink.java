@@ -10,6 +10,7 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
+import dev.millrace.owner.internal.FilledTable;
 import dev.millrace.owner.internal.OwnerStore;
 import dev.millrace.owner.internal.Owners;
 import dev.millrace.sink.Delivery;
@@ -115,6 +116,12 @@ final class StorageSink extends TableWriter implements TimedSink {
   @Override
   protected Bookkeeping<?, ?> books() {
     return tables.books();
+  }
+
+  @Override
+  public Map<Namespace, FilledTable> filledTables(
+      Set<Namespace> sources, boolean includesRecorded) {
+    return thread.call(() -> tables.existingRows().filledTables(sources, includesRecorded));
   }
 
   @Override

@@ -25,6 +25,7 @@ import dev.millrace.writer.batch.Bookkeeping;
 import dev.millrace.writer.batch.CommitPoints;
 import dev.millrace.writer.batch.Tables;
 import dev.millrace.writer.catalog.DropsAndRenames;
+import dev.millrace.writer.catalog.ExistingRows;
 import dev.millrace.writer.catalog.TableCatalog;
 import dev.millrace.writer.catalog.TableEntries;
 import dev.millrace.writer.internal.StorageOwners;
@@ -123,6 +124,10 @@ final class StorageTables implements Tables<RuntimeException> {
 
   OwnerStore ownerStore() {
     return ownerStore;
+  }
+
+  ExistingRows existingRows() {
+    return new ExistingRows(calls, entries);
   }
 
   TableCatalog catalog() {

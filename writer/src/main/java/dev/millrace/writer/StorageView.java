@@ -5,11 +5,13 @@ import dev.millrace.internal.Unlisted;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
+import dev.millrace.owner.internal.FilledTable;
 import dev.millrace.owner.internal.OwnedTables;
 import dev.millrace.owner.internal.OwnerStore;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.table.TableParcel;
 import dev.millrace.table.TableView;
+import dev.millrace.writer.catalog.ExistingRows;
 import dev.millrace.writer.catalog.TableEntries;
 import dev.millrace.writer.internal.StorageOwners;
 import dev.millrace.writer.records.RowRecords;
@@ -148,6 +150,12 @@ public class StorageView implements OwnedTables {
   @Override
   public boolean isBehind(Namespace collection) {
     return records.readSuspensions().containsKey(collection);
+  }
+
+  @Override
+  public Map<Namespace, FilledTable> filledTables(
+      Set<Namespace> sources, boolean includesRecorded) {
+    return new ExistingRows(calls, entries()).filledTables(sources, includesRecorded);
   }
 
   @Override

@@ -6,8 +6,6 @@ import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.internal.Internal;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
-import dev.millrace.model.Namespace;
-import dev.millrace.owner.internal.Owners;
 import dev.millrace.removal.internal.RemovableTarget;
 import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.sink.Sink;
@@ -18,18 +16,12 @@ import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableParcel;
 import dev.millrace.table.TableView;
 import dev.millrace.targets.Trial;
-import dev.millrace.writer.catalog.TableEntries;
-import dev.millrace.writer.internal.StorageOwners;
 import dev.millrace.writer.internal.StorageRecords;
 import dev.millrace.writer.records.RowRecords;
 import dev.millrace.writer.storage.StorageCalls;
 import dev.millrace.writer.storage.TableStorage;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -101,37 +93,6 @@ public interface TableTarget extends TargetWithTables, RemovableTarget {
       return List.of(Finding.ok(storage.name() + " can be read"));
     } catch (MillraceException e) {
       return List.of(Finding.fault(e.failure()));
-    }
-  }
-
-  /**
-   * Finds the tables with rows that this pipeline did not write, and would replace or delete.
-   *
-   * @param recorded the collections that the pipeline's checkpoint already lists
-   * @return for each affected collection, a text for messages, such as "table orders"
-   */
-  @Override
-  default Map<Namespace, String> foreignRows(
-      String pipeline, Set<Namespace> collections, Set<Namespace> recorded) {
-    try (TableStorage storage = openStorage(pipeline)) {
-      StorageCalls calls = calls(storage);
-      TableEntries entries =
-          new TableEntries(RowRecords.of(calls, pipeline), storage, tables().name(), pipeline)
-              .read();
-      Owners owners = Owners.read(new StorageOwners(calls, entries, positionKeeper()));
-      Predicate<String> existing = calls.existingTables();
-      Map<Namespace, String> found = new HashMap<>();
-      for (Namespace collection : collections) {
-        String table = entries.presentOrFreeName(collection);
-        boolean isOwn =
-            entries.of(collection).isPresent()
-                && recorded.contains(collection)
-                && owners.othersOf(collection).isEmpty();
-        if (!isOwn && existing.test(table) && !calls.isEmpty(table)) {
-          found.put(collection, "table " + table);
-        }
-      }
-      return found;
     }
   }
 

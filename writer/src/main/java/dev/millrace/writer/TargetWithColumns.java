@@ -34,12 +34,6 @@ public interface TargetWithColumns extends TargetWithTables, ColumnTarget, Colum
     return with(types).check(trial);
   }
 
-  /** Returns a warning if the pipeline's first start would delete existing rows. */
-  @Override
-  default Optional<Finding> existingRows(String pipeline, DeclaredTypes types) {
-    return with(types).existingRows(pipeline);
-  }
-
   /**
    * Opens the migration for {@code millrace tables upgrade}, which adds typed columns to tables
    * that store only whole documents. This overload specifies no additional column types.

@@ -33,7 +33,6 @@ import dev.millrace.writer.batch.BatchSteps;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -215,14 +214,6 @@ class StorageSinkTest extends StorageContractTest {
     target.stored.remove("orders");
     Checkpoint resumed = open().fence(SECOND, Optional.of(last)).orElseThrow();
     assertThat(resumed.copy().collections().get(ORDERS).isPending()).isTrue();
-  }
-
-  @Test
-  void reportsRowsThatThePipelineDidNotWrite() {
-    deliver(started(), FIRST, source.insert(ORDERS, doc(1, "a")));
-    assertThat(target.foreignRows(PIPELINE, Set.of(ORDERS, ITEMS), Set.of(ORDERS))).isEmpty();
-    assertThat(target.foreignRows("other", Set.of(ORDERS, ITEMS), Set.of()))
-        .isEqualTo(Map.of(ORDERS, "table orders"));
   }
 
   @Test

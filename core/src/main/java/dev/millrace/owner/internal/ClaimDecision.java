@@ -5,10 +5,11 @@ import dev.millrace.owner.internal.Ownership.Request;
 import dev.millrace.owner.internal.Succession.Obstacle;
 import dev.millrace.source.PrivateFields;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -22,8 +23,8 @@ final class ClaimDecision {
 
   final Map<Namespace, Obstacle> refused = new HashMap<>();
 
-  /** The tables that pass to this pipeline, each with a warning if it will lose rows. */
-  final Map<Namespace, Optional<String>> inherited = new TreeMap<>();
+  /** The tables that pass to this pipeline. */
+  final Set<Namespace> inherited = new HashSet<>();
 
   /** The temporary collections that this pipeline leaves out, each with the reason. */
   final Map<Namespace, String> yielded = new HashMap<>();
@@ -83,9 +84,6 @@ final class ClaimDecision {
       return;
     }
     Optional<Obstacle> obstacle = succession.obstacle(name, request.uuid());
-    if (obstacle.isEmpty() && ownership.isTooEarly(name, succession)) {
-      obstacle = Optional.of(Obstacle.MAY_RESTART);
-    }
     obstacle.ifPresent(it -> refused.put(name, it));
     if (obstacle.isEmpty() && request.maySucceed()) {
       Claim claim = ownership.ownClaim(name, request.uuid());
@@ -93,8 +91,7 @@ final class ClaimDecision {
         claim = claim.joinedBy(each.pipeline());
       }
       claims.put(name, claim);
-      boolean getsSnapshot = ownership.takesSnapshots() && request.uuid() != null;
-      inherited.put(name, getsSnapshot ? succession.lossOfRows(name) : Optional.empty());
+      inherited.add(name);
     }
   }
 

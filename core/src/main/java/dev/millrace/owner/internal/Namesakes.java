@@ -36,8 +36,8 @@ public final class Namesakes {
   }
 
   /**
-   * Stops a pipeline that has the name of a removed one, unless it could also take over that one's
-   * tables under another name. It counts as their owner, so {@link Succession} is never asked.
+   * Stops a pipeline that has the name of a removed one, and would delete its kept rows or show its
+   * private fields. It counts as the owner of those tables, so {@link Succession} is never asked.
    *
    * @param self the pipeline as of this start, which has not registered yet
    */

@@ -4,7 +4,7 @@ import dev.millrace.table.TableView;
 import java.util.Optional;
 
 /** The view of a target that records the owners of its tables. */
-public interface OwnedTables extends TableView {
+public interface OwnedTables extends TableView, FilledTables {
   /** The result is usable until this view is closed. */
   Optional<OwnerStore> owners();
 

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 public final class OwnerMessages {
   public static final String FOREIGN = "MR-TABLE-FOREIGN";
   public static final String SHARED = "MR-TABLE-SHARED";
-  public static final String NARROWED = "MR-TABLE-NARROWED";
+  public static final String SEIZED = "MR-TABLE-SEIZED";
   public static final String LOST = "MR-TABLE-LOST";
 
   private static final int MOST_NAMES = 10;
@@ -46,10 +46,8 @@ public final class OwnerMessages {
               owners.stream().allMatch(it -> it.rules().isComplete())
                   ? "whose private fields this pipeline would show. If they must stay hidden, add them to `source.private`"
                   : "which has other settings for its rows, and may hide private fields. To let Millrace compare them, run it once with this release";
-          case OTHER_FILTER ->
-              "whose rows this pipeline's filter may leave out, so a stop of that pipeline does not hand the table over";
-          case MAY_RESTART ->
-              "which has stopped, but may only be restarting. The table passes in about 15 s, unless that pipeline returns";
+          case OTHER_RULES ->
+              "which has another filter, projection or view, other private fields or other kept rows. So a stop of that pipeline does not hand the table over";
           case RUNNING ->
               owners.stream().anyMatch(Writer::isStoppedOnRequest)
                   ? "which is stopped on request, and keeps its tables. If this pipeline replaces it, delete it from its file and reload. If its file no longer has it, use the command `remove` on it"
@@ -65,18 +63,15 @@ public final class OwnerMessages {
                 : "and DELETE the rows that this pipeline does not have");
   }
 
-  /**
-   * Explains, without naming the table, that a takeover removes rows.
-   *
-   * @param rule "filter" or "view"
-   */
-  static String narrowing(OwnerStore store, List<Writer> owners, String rule, boolean keepsRows) {
-    return "this pipeline takes the table of %s, and its snapshot %s the rows that its own %s does not have. If that is not intended, stop this pipeline, give it %s or exclude the collection, and start the former owner once with --overwrite"
+  /** Explains why a pipeline leaves a table of another program alone. */
+  public static String occupied(OwnerStore store, String place, boolean keepsRows) {
+    return "%s has data that this pipeline did not write, so Millrace leaves it unchanged. To keep that data, rename it, give this pipeline %s, or exclude the collection. To %s once"
         .formatted(
-            described(owners),
-            keepsRows ? "can mark as deleted" : "will DELETE",
-            rule,
-            store.otherPlace());
+            place,
+            store.otherPlace(),
+            keepsRows
+                ? "take it over, and OVERWRITE the rows that have a document's id, add --overwrite to `start` or `run`"
+                : "DELETE it, add --overwrite to `start`, `run` or `copy`");
   }
 
   /** Returns one message for each distinct text, after the collections that it concerns. */

@@ -104,6 +104,17 @@ public final class Owners {
     return claimOf(collection).filter(it -> it.includes(store.pipeline())).isPresent();
   }
 
+  /**
+   * Whether the pipeline has stored a claim for the collection with this UUID. What only its
+   * checkpoint implies does not count, because that also lists the collections that wait.
+   */
+  public boolean hasClaimed(Namespace collection, @Nullable UUID uuid) {
+    return uuid != null
+        && isRegistered(self())
+        && isOwn(collection)
+        && claimOf(collection).filter(it -> uuid.equals(it.uuid())).isPresent();
+  }
+
   /** Whether the table belongs only to other pipelines. */
   public boolean isForeign(Namespace collection) {
     return claimOf(collection).filter(it -> !it.includes(store.pipeline())).isPresent();
@@ -254,7 +265,7 @@ public final class Owners {
   }
 
   /** This pipeline as the target has recorded it. */
-  Writer self() {
+  public Writer self() {
     return writer(store.pipeline());
   }
 

@@ -39,7 +39,9 @@ public final class Ownership {
   private final StoredClaims claims;
   private final Waits waits = new Waits();
   private final DroppedCollections dropped = new DroppedCollections();
-  private final Refusals refusals;
+
+  /** Why each table was last refused, since the start or since the end of its collection. */
+  private final Map<Namespace, Succession.Obstacle> refusals = new HashMap<>();
 
   /** Whether the user has consented with {@code --overwrite} to what this start takes. */
   private final boolean overwrites;
@@ -78,11 +80,6 @@ public final class Ownership {
     this.overwrites = overwrites;
     this.claims = new StoredClaims(store, stored);
     CopyState progress = stored.map(Checkpoint::copy).orElse(CopyState.NONE);
-    this.refusals =
-        new Refusals(
-            Refusals.stored(owners(), progress).stream()
-                .filter(it -> follows.test(it) && !overwrites)
-                .collect(Collectors.toSet()));
     if (takesSnapshots) {
       // A pipeline that has waited before its restart continues to wait.
       progress
@@ -97,7 +94,7 @@ public final class Ownership {
 
   /** Records that the pipeline runs, and which of its tables it still follows. */
   public void register() {
-    self = new Registration(store, claims, source, follows, takesSnapshots).run(withRefusals());
+    self = new Registration(store, claims, source, follows, takesSnapshots).run(self);
     Map<Namespace, String> shared = new TreeMap<>();
     claimed().stream()
         .filter(owners()::isShared)
@@ -110,7 +107,7 @@ public final class Ownership {
    *
    * @param progress the stored progress of this start
    */
-  public void inherit(CopyState progress) {
+  public void inherit(CopyState progress, OccupiedTables occupied) {
     Map<Namespace, Request> requests = new HashMap<>();
     Succession succession = succession();
     for (Claim each : owners().foreign()) {
@@ -126,7 +123,7 @@ public final class Ownership {
       }
     }
     if (!requests.isEmpty()) {
-      claim(requests);
+      claim(occupied.without(requests));
     }
   }
 
@@ -166,7 +163,7 @@ public final class Ownership {
   public Set<Namespace> checkWaits() {
     reread();
     Set<Namespace> over = waits.check(succession());
-    over.removeIf(it -> refusals.obstacleOf(it).isEmpty() && !store.hasTable(it));
+    over.removeIf(it -> !refusals.containsKey(it) && !store.hasTable(it));
     return over;
   }
 
@@ -216,7 +213,7 @@ public final class Ownership {
                   : "--overwrite will replace or DELETE the rows of ")
               + OwnerMessages.described(owners().othersOf(name)));
     }
-    warn("MR-TABLE-SEIZED", warnings);
+    warn(OwnerMessages.SEIZED, warnings);
     claims.change(() -> {
       Map<String, Optional<Claim>> next = new HashMap<>();
       collections.forEach((name, uuid) -> {
@@ -253,10 +250,7 @@ public final class Ownership {
     });
     ClaimDecision decision = attempts.getLast();
     yielded.putAll(decision.yielded);
-    inherited.addAll(decision.inherited.keySet());
-    Map<Namespace, String> losses = new TreeMap<>();
-    decision.inherited.forEach((name, loss) -> loss.ifPresent(it -> losses.put(name, it)));
-    warn(OwnerMessages.NARROWED, losses);
+    inherited.addAll(decision.inherited);
     noteRefusals(requests, decision.refused);
   }
 
@@ -266,7 +260,7 @@ public final class Ownership {
     requests.forEach((name, request) -> {
       Succession.Obstacle obstacle = refused.get(name);
       if (obstacle != null
-          && refusals.add(name, obstacle)
+          && refusals.put(name, obstacle) != obstacle
           && request.uuid() != null
           && !PrivateFields.isTemporary(name)) {
         news.put(name, refusal(name));
@@ -277,22 +271,7 @@ public final class Ownership {
         waits.end(name);
       }
     });
-    storeRefusals();
     warn(OwnerMessages.FOREIGN, news);
-  }
-
-  private void storeRefusals() {
-    Writer next = withRefusals();
-    if (!next.equals(self)) {
-      store.amend(self.run(), next);
-      self = next;
-    }
-  }
-
-  private Writer withRefusals() {
-    refusals.retainForeign(owners());
-    WriterDetails details = self.details();
-    return details.hasFilters() ? self.with(details.withRefused(refusals.collections())) : self;
   }
 
   /**
@@ -308,11 +287,6 @@ public final class Ownership {
     return owners().isForeign(name) || yielded.containsKey(name);
   }
 
-  /** See {@link Waits#isTooEarly}. */
-  boolean isTooEarly(Namespace name, Succession succession) {
-    return waits.isTooEarly(name, succession);
-  }
-
   /** Whether {@link #claim} would change nothing, so that the batch can spare its requests. */
   boolean isSettled(Namespace name, Request request) {
     Claim claim = owners().claimOf(name).orElse(null);
@@ -324,8 +298,7 @@ public final class Ownership {
           || request.uuid() == null
           || Objects.equals(request.uuid(), claim.uuid());
     }
-    return !request.maySucceed()
-        && (request.uuid() == null || refusals.obstacleOf(name).isPresent());
+    return !request.maySucceed() && (request.uuid() == null || refusals.containsKey(name));
   }
 
   /** Records that a snapshot has replaced the former rows of these seized tables. */
@@ -341,7 +314,7 @@ public final class Ownership {
   void tidy(Set<Namespace> ended) {
     List<Namespace> unused = new ArrayList<>();
     for (Namespace name : ended) {
-      refusals.collectionEnded(name);
+      refusals.remove(name);
       if (PrivateFields.isTemporary(name)) {
         waits.end(name);
         yielded.remove(name);
@@ -367,7 +340,7 @@ public final class Ownership {
   }
 
   private Succession succession() {
-    return new Succession(store, owners(), source, refusals.collections());
+    return new Succession(store, owners(), source);
   }
 
   void reread() {
@@ -389,7 +362,7 @@ public final class Ownership {
     if (yielded.containsKey(name)) {
       return yielded.get(name);
     }
-    Succession.Obstacle obstacle = refusals.obstacleOf(name).orElse(null);
+    Succession.Obstacle obstacle = refusals.get(name);
     return obstacle != null
         ? succession().refusal(name, obstacle)
         : "the table belongs to %s, and passes to this pipeline with its next snapshot"
@@ -398,7 +371,7 @@ public final class Ownership {
 
   /** Whether the table was refused for a reason that its owner can end. */
   boolean awaitsOwner(Namespace name) {
-    return refusals.obstacleOf(name).filter(Succession.Obstacle::dependsOnOwner).isPresent();
+    return refusals.containsKey(name) && refusals.get(name).dependsOnOwner();
   }
 
   /** See {@link TableGuard#inherited}. */
@@ -410,8 +383,17 @@ public final class Ownership {
     return claims.owners();
   }
 
-  public TableGuard guard() {
-    return new StepGuard(this);
+  public TableGuard guard(OccupiedTables occupied) {
+    return new StepGuard(this, occupied);
+  }
+
+  OwnerStore store() {
+    return store;
+  }
+
+  /** See {@link OwnSource#collections}. */
+  Optional<Map<Namespace, UUID>> collections() {
+    return source.collections();
   }
 
   boolean hasRowsOfOwnSource(Namespace name) {

@@ -1,9 +1,10 @@
 package dev.millrace.owner.internal;
 
+import dev.millrace.model.Namespace;
 import java.util.Optional;
 
 /** A sink whose target records the owner of each table. */
-public interface OwningSink {
+public interface OwningSink extends FilledTables {
   /**
    * Claims need {@code fence} first. Empty if the target keeps pipelines apart in a way of its own.
    */
@@ -16,6 +17,9 @@ public interface OwningSink {
 
   /** Whether the rows of deleted documents stay, marked as deleted. */
   boolean softDeletes();
+
+  /** Whether the target records each state of the collection's documents. */
+  boolean keepsHistory(Namespace collection);
 
   /** Gives the sink the guard that each batch must pass. Called once, before the first batch. */
   void guardWith(TableGuard guard);

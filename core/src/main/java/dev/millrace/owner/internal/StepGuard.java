@@ -22,8 +22,9 @@ import java.util.stream.Stream;
 /** Decides for each step of a batch what it may do to its tables. */
 final class StepGuard implements TableGuard {
   private final Ownership ownership;
+  private final OccupiedTables occupied;
 
-  /** The collections of this batch whose tables are foreign. */
+  /** The collections of this batch whose tables are foreign or occupied. */
   private final Set<Namespace> leftOut = new HashSet<>();
 
   /**
@@ -39,8 +40,9 @@ final class StepGuard implements TableGuard {
   /** Without snapshots, the collections whose creation this start has delivered. */
   private final Set<Namespace> created = new HashSet<>();
 
-  StepGuard(Ownership ownership) {
+  StepGuard(Ownership ownership, OccupiedTables occupied) {
     this.ownership = ownership;
+    this.occupied = occupied;
   }
 
   @Override
@@ -48,6 +50,7 @@ final class StepGuard implements TableGuard {
     List.of(leftOut, unfilled, cleared).forEach(Set::clear);
     NeededTables needed = new NeededTables(steps, checkpoint.copy(), ownership::follows);
     ended = needed.ended();
+    occupied.review(needed);
     claimTables(needed, checkpoint.copy());
     if (!checkpoint.copy().active()) {
       refuseToSkip(needed);
@@ -65,6 +68,7 @@ final class StepGuard implements TableGuard {
         needed.requests().entrySet().stream()
             .filter(it -> !ownership.isSettled(it.getKey(), it.getValue()))
             .map(Map.Entry::getKey)
+            .filter(it -> !occupied.contains(it))
             .toList();
     List<Namespace> missing =
         needed.removed().stream()
@@ -91,7 +95,7 @@ final class StepGuard implements TableGuard {
             .toList();
     orphans.forEach(
         it -> requests.put(it, new Ownership.Request(NeededTables.uuidOf(it, progress), true)));
-    ownership.claim(requests);
+    ownership.claim(occupied.without(requests));
     // Such a table can be outdated, so a rename must not count on its rows.
     unfilled.addAll(orphans);
   }
@@ -268,7 +272,7 @@ final class StepGuard implements TableGuard {
   }
 
   private boolean mayWrite(Namespace name) {
-    if (ownership.isDenied(name)) {
+    if (ownership.isDenied(name) || occupied.contains(name)) {
       leftOut.add(name);
       return false;
     }
@@ -287,8 +291,11 @@ final class StepGuard implements TableGuard {
       // A snapshot without a UUID has not begun. It covers what was left out, and its first step
       // may still win the table.
       if (progress != null && progress.uuid() != null) {
-        suspensions.suspend(
-            name, Reason.Kind.FOREIGN.with(ownership.refusal(name)).encoded(), checkpoint);
+        Reason reason =
+            occupied
+                .reasonFor(name)
+                .orElseGet(() -> Reason.Kind.FOREIGN.with(ownership.refusal(name)));
+        suspensions.suspend(name, reason.encoded(), checkpoint);
       } else if (progress == null || !progress.isPending()) {
         suspensions.end(name);
       }
@@ -296,7 +303,7 @@ final class StepGuard implements TableGuard {
     for (Namespace name : unfilled) {
       if (!leftOut.contains(name) && NeededTables.uuidOf(name, checkpoint.copy()) != null) {
         suspensions.requestSnapshot(
-            name, "it was renamed, and another pipeline writes one of the two tables", checkpoint);
+            name, "it was renamed, and one of the two tables is not this pipeline's", checkpoint);
       }
     }
   }
@@ -306,6 +313,7 @@ final class StepGuard implements TableGuard {
     ownership.inherited().clear();
     ownership.markCleared(cleared);
     ownership.tidy(ended);
+    occupied.ended(ended);
   }
 
   @Override

@@ -1,9 +1,7 @@
 package dev.millrace.owner.internal;
 
-import dev.millrace.checkpoint.internal.scope.FilterFingerprints;
 import dev.millrace.checkpoint.internal.scope.RowRules;
 import dev.millrace.checkpoint.internal.scope.StoredScope;
-import dev.millrace.checkpoint.internal.scope.StoredSettings;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
@@ -16,7 +14,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,19 +27,12 @@ public final class Succession {
   private final Owners owners;
   private final OwnSource source;
 
-  private final Set<Namespace> refused;
-
   /** Whether each pipeline runs, so that one request answers for all its tables. */
   private final Map<String, Optional<Boolean>> runs = new HashMap<>();
 
-  private final Map<String, Boolean> hasRefused = new HashMap<>();
   private final Map<String, Optional<Checkpoint>> checkpoints = new HashMap<>();
 
-  /**
-   * @param refused the collections whose tables this pipeline was refused
-   */
-  public Succession(OwnerStore store, Owners owners, OwnSource source, Set<Namespace> refused) {
-    this.refused = refused;
+  public Succession(OwnerStore store, Owners owners, OwnSource source) {
     this.store = store;
     this.owners = owners;
     this.source = source;
@@ -54,15 +44,13 @@ public final class Succession {
     OTHER_COLLECTION,
     KEPT_ROWS,
     PRIVATE_FIELDS,
-    /** This pipeline filters the collection unlike its owner, and was or is refused the table. */
-    OTHER_FILTER,
-    RUNNING,
-    /** The owner has stopped, but the {@link Waits} are not over. */
-    MAY_RESTART;
+    /** The owner still includes the collection, and gives it other rows than this pipeline. */
+    OTHER_RULES,
+    RUNNING;
 
     /** Whether the owner can end this obstacle by a stop, or by excluding the collection. */
     boolean dependsOnOwner() {
-      return this == OTHER_FILTER || this == RUNNING || this == MAY_RESTART;
+      return this == OTHER_RULES || this == RUNNING;
     }
   }
 
@@ -102,51 +90,31 @@ public final class Succession {
               // of an owner that is only down.
               .filter(it ->
                   it != Obstacle.PRIVATE_FIELDS || isIncluded || !projectsAway(owner, collection));
-      boolean hasOtherFilter = isIncluded && hasOtherFilter(owner, collection);
+      // No length of a stop tells a replaced owner from one that cron starts again tonight.
+      if (difference.isEmpty() && isIncluded && !hasRulesOf(owner, collection)) {
+        difference = Optional.of(Obstacle.OTHER_RULES);
+      }
       // Without evidence of a stop, the owner counts as running.
       if (isIncluded && assumed == null && runs(owner).orElse(true)) {
-        return Optional.of(
-            difference.orElse(hasOtherFilter ? Obstacle.OTHER_FILTER : Obstacle.RUNNING));
+        return Optional.of(difference.orElse(Obstacle.RUNNING));
       }
       if (difference.isPresent() && store.hasTable(collection)) {
         return difference;
-      }
-      // A pipeline that has run beside the owner need not be its successor, and no length of a
-      // stop tells a reboot from a replacement.
-      if (hasOtherFilter && hasRefused(owner) && !isDroppedByUser(claim, uuid)) {
-        return Optional.of(Obstacle.OTHER_FILTER);
       }
     }
     return Optional.empty();
   }
 
-  /** A refusal also counts for the tables that the owner has begun while this pipeline was down. */
-  private boolean hasRefused(Writer owner) {
-    return hasRefused.computeIfAbsent(
-        owner.pipeline(),
-        name ->
-            refused.stream()
-                .anyMatch(
-                    it -> owners.claimOf(it).filter(claim -> claim.includes(name)).isPresent()));
-  }
-
-  /** Whether the table is missing, although the source has not dropped its collection. */
-  private boolean isDroppedByUser(Claim claim, @Nullable UUID uuid) {
-    return uuid != null && uuid.equals(claim.uuid()) && !store.hasTable(claim.collection());
-  }
-
-  private boolean hasOtherFilter(Writer owner, Namespace collection) {
-    Writer self = source.self();
-    if (!self.filtersUnlike(owner, collection)) {
-      return false;
-    }
-    // The record of an earlier release has no fingerprint of a filter alone, but its checkpoint
-    // has.
-    return owner.details().hasFilters()
-        || checkpointOf(owner)
-            .map(it -> FilterFingerprints.in(it.scope(), StoredSettings.valuesIn(it)))
-            .filter(it -> it.apply(collection).equals(self.details().filterOf(collection)))
-            .isEmpty();
+  /** Whether this pipeline would give the collection's table the same rows as the other did. */
+  public boolean hasRulesOf(Writer other, Namespace collection) {
+    RowRules own = source.self().rules();
+    // A record of 1.1.0 does not show which collections have private fields. Its checkpoint does.
+    return other.keepsRows() == source.self().keepsRows()
+        && (own.agreeWith(other.rules(), collection)
+            || (!other.rules().isComplete()
+                && checkpointOf(other)
+                    .filter(it -> own.agreeWith(RowRules.in(it), collection))
+                    .isPresent()));
   }
 
   private Optional<Checkpoint> checkpointOf(Writer other) {
@@ -175,47 +143,9 @@ public final class Succession {
     return new FirstClaim(store, owners, source, this);
   }
 
-  /**
-   * Returns a warning if this pipeline's snapshot of a foreign table can remove rows whose
-   * documents still exist.
-   */
-  public Optional<String> lossOfRows(Namespace collection) {
-    Writer self = source.self();
-    List<Writer> others = owners.othersOf(collection);
-    boolean hasOtherView =
-        self.rules().hasViews() && others.stream().anyMatch(it -> hasOtherRows(it, collection));
-    boolean hasOtherFilter = others.stream().anyMatch(it -> hasOtherFilter(it, collection));
-    return (hasOtherFilter || hasOtherView) && store.hasTable(collection)
-        ? Optional.of(
-            OwnerMessages.narrowing(
-                store, others, hasOtherFilter ? "filter" : "view", self.keepsRows()))
-        : Optional.empty();
-  }
-
-  private boolean hasOtherRows(Writer owner, Namespace collection) {
-    RowRules own = source.self().rules();
-    return !own.agreeWith(owner.rules(), collection)
-        && !own.fingerprintOf(collection)
-            .selection()
-            .equals(owner.rules().fingerprintOf(collection).selection());
-  }
-
   /** Whether all other owners of the collection's table read the same MongoDB as this pipeline. */
   boolean hasRowsOfOwnSource(Namespace collection) {
     return owners.othersOf(collection).stream().allMatch(this::isSameSource);
-  }
-
-  /**
-   * Whether an owner that still includes the collection gives it other rows than this pipeline
-   * would.
-   */
-  boolean wouldChangeRows(Namespace collection) {
-    Writer self = source.self();
-    return owners.claimOf(collection).filter(it -> it.state() != Claim.State.LEFT).isPresent()
-        && owners.othersOf(collection).stream()
-            .anyMatch(it ->
-                !it.rules().agreeWith(self.rules(), collection)
-                    || it.keepsRows() != self.keepsRows());
   }
 
   /**

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Keeps a pipeline's batches away from the tables of other pipelines. For each batch, the writing
- * thread calls {@link #admit}, applies only the returned steps, calls {@link #settle} in the same
- * transaction, and then {@link #committed}.
+ * Keeps a pipeline's batches away from the tables of other pipelines and programs. For each batch,
+ * the writing thread calls {@link #admit}, applies only the returned steps, calls {@link #settle}
+ * in the same transaction, and then {@link #committed}.
  */
 public interface TableGuard {
   /** The guard of a sink without recorded owners, or whose writes are rolled back. */

@@ -1,15 +1,11 @@
 package dev.millrace.owner.internal;
 
-import dev.millrace.checkpoint.internal.scope.FilterFingerprints;
 import dev.millrace.checkpoint.internal.scope.RowRules;
 import dev.millrace.checkpoint.internal.scope.StoredScope;
 import dev.millrace.internal.PrivateFingerprints;
 import dev.millrace.internal.owner.Origin;
-import dev.millrace.model.Namespace;
 import dev.millrace.model.internal.DeploymentId;
 import dev.millrace.source.Source;
-import java.util.List;
-import java.util.Set;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -92,8 +88,7 @@ public record Writer(
         new WriterDetails(
             hidesFields ? new StoredScope(source.scope()).selection() : "",
             hidesFields ? store.naming() : "",
-            FilterFingerprints.textOf(origin.subset()),
-            Set.of()));
+            /* isRemoved= */ false));
   }
 
   /** Whether the pipeline's process is visible from here, and still runs it. */
@@ -111,19 +106,6 @@ public record Writer(
 
   Writer removed() {
     return stopped().with(details.removed());
-  }
-
-  /** Whether this pipeline filters the collection, and the other is not known to do so alike. */
-  boolean filtersUnlike(Writer other, Namespace collection) {
-    String filter = details.filterOf(collection);
-    if (filter.isEmpty() || filter.equals(other.details.filterOf(collection))) {
-      return false;
-    }
-    // A record without details has one fingerprint for a filter and its projection. It is the
-    // first of the parts.
-    List<String> own = rules.documents().partsOf(collection);
-    List<String> its = other.rules.documents().partsOf(collection);
-    return !its.contains(filter) && own.stream().limit(1).noneMatch(its::contains);
   }
 
   public Writer stopped() {

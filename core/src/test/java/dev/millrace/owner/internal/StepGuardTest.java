@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,14 +39,14 @@ class StepGuardTest {
 
   @BeforeEach
   void stagingOwnsOrders() {
-    start("trial", "staging").guard().admit(List.of(RESET), having(ORDERS));
+    guard(start("trial", "staging")).admit(List.of(RESET), having(ORDERS));
   }
 
   @Test
   void theSuccessorOfAnInterruptedOverwriteRemovesTheRowsOfTheOtherSource() {
     overwrite("first").release();
 
-    assertThat(start("next", "production").guard().admit(List.of(RESET), having(ORDERS)))
+    assertThat(guard(start("next", "production")).admit(List.of(RESET), having(ORDERS)))
         .containsExactly(DROP, RESET);
   }
 
@@ -53,13 +54,13 @@ class StepGuardTest {
   void aSecondOverwriteRemovesTheRowsThatTheFirstHasLeft() {
     overwrite("first");
 
-    assertThat(overwrite("next").guard().admit(List.of(RESET), having(ORDERS)))
+    assertThat(guard(overwrite("next")).admit(List.of(RESET), having(ORDERS)))
         .containsExactly(DROP, RESET);
   }
 
   @Test
   void aLateRenameMovesNoRowsOfTheOtherSource() {
-    TableGuard guard = overwrite("shop").guard();
+    TableGuard guard = guard(overwrite("shop"));
     Suspensions suspensions = new Suspensions();
 
     assertThat(guard.admit(List.of(RENAME), having(SALES))).containsExactly(DROP);
@@ -69,7 +70,7 @@ class StepGuardTest {
 
   @Test
   void aPipelineWithoutSnapshotsStopsAtTheRenameOfAForeignTable() {
-    TableGuard guard = start("shop", "production").guard();
+    TableGuard guard = guard(start("shop", "production"));
 
     assertThatThrownBy(() -> guard.admit(List.of(RENAME), with(CopyState.NONE)))
         .hasMessageContainingAll("shop.orders", "pipeline trial");
@@ -79,8 +80,8 @@ class StepGuardTest {
   void aPipelineWithoutSnapshotsWaitsForTheTemporaryTableOfItsNeighbour() {
     List<TableStep> create =
         List.of(new TableStep.Create(new Namespace("shop", "tmp.agg_out." + ID)));
-    start("first", "production").guard().admit(create, with(CopyState.NONE));
-    TableGuard second = start("second", "production").guard();
+    guard(start("first", "production")).admit(create, with(CopyState.NONE));
+    TableGuard second = guard(start("second", "production"));
 
     assertThatThrownBy(() -> second.admit(create, with(CopyState.NONE)))
         .isInstanceOfSatisfying(
@@ -90,49 +91,24 @@ class StepGuardTest {
 
   @Test
   void aSuccessorDeliversTheDropThatItsStoppedOwnerHasMissed() {
-    TableGuard guard = start("next", "staging").guard();
+    TableGuard guard = guard(start("next", "staging"));
     assertThat(guard.admit(List.of(DROP), with(CopyState.NEW))).isEmpty();
     stop("trial");
-    assertThat(start("shop", "production").guard().admit(List.of(DROP), with(CopyState.NEW)))
+    assertThat(guard(start("shop", "production")).admit(List.of(DROP), with(CopyState.NEW)))
         .isEmpty();
     assertThat(guard.admit(List.of(DROP), with(CopyState.NEW))).containsExactly(DROP);
   }
 
   @Test
-  void aWaitingPipelineWithOtherRulesFollowsAStopButNoRestart() {
-    Ownership green = start("green", "staging", RowRules.parse("filter private="));
-    assertThat(green.guard().admit(List.of(RESET), having(ORDERS))).isEmpty();
-    for (int stops = 0; stops < 2; stops++) {
-      start("trial", "staging");
-      assertThat(green.checkWaits()).isEmpty();
-      stop("trial");
-      for (int i = 1; i < Waits.CHECKS_OF_A_STOP; i++) {
-        assertThat(green.checkWaits()).isEmpty();
-        assertThat(green.guard().admit(List.of(RESET), having(ORDERS))).isEmpty();
-      }
-    }
-    assertThat(green.checkWaits()).containsExactly(ORDERS);
-    assertThat(green.guard().admit(List.of(RESET), having(ORDERS))).containsExactly(RESET);
-  }
-
-  @Test
-  void aRefusedPipelineWithAFilterOutwaitsNoOwnerButFollowsOneThatLeavesTheCollection() {
-    Writer filtering =
-        Writer.ofTexts(
-            "europe", "admin:staging", "staging", "f private= ~filters,0,f", false, Run.UNKNOWN);
-    assertThat(start(filtering).guard().admit(List.of(RESET), having(ORDERS))).isEmpty();
+  void aPipelineWithOtherRulesFollowsNoStopButAnOwnerThatLeavesTheCollection() {
     stop("trial");
-
-    Ownership restarted = start(filtering);
-    for (int i = 0; i < 3 * Waits.CHECKS_OF_A_STOP; i++) {
-      assertThat(restarted.guard().admit(List.of(RESET), having(ORDERS))).isEmpty();
-      assertThat(restarted.checkWaits()).isEmpty();
-    }
+    Ownership europe = start("europe", "staging", RowRules.parse("filter private="));
+    assertThat(guard(europe).admit(List.of(RESET), having(ORDERS))).isEmpty();
+    assertThat(europe.checkWaits()).isEmpty();
 
     claims.replaceAll((table, it) -> it.with(Claim.State.LEFT));
-    assertThat(restarted.checkWaits()).containsExactly(ORDERS);
-    assertThat(restarted.guard().admit(List.of(RESET), having(ORDERS))).containsExactly(RESET);
-    assertThat(writers.get("europe").details().refused()).isEmpty();
+    assertThat(europe.checkWaits()).containsExactly(ORDERS);
+    assertThat(guard(europe).admit(List.of(RESET), having(ORDERS))).containsExactly(RESET);
   }
 
   @Test
@@ -141,9 +117,9 @@ class StepGuardTest {
     Ownership other = start(masking("other", "phone"));
     Namespace refunds = new Namespace("shop", "refunds");
 
-    assertThat(other.guard().admit(List.of(new TableStep.Create(SALES)), having(SALES))).isEmpty();
-    assertThat(owner.guard().admit(List.of(new TableStep.Create(SALES)), having(SALES))).hasSize(1);
-    assertThat(owner.guard().admit(List.of(new TableStep.Create(refunds)), having(refunds)))
+    assertThat(guard(other).admit(List.of(new TableStep.Create(SALES)), having(SALES))).isEmpty();
+    assertThat(guard(owner).admit(List.of(new TableStep.Create(SALES)), having(SALES))).hasSize(1);
+    assertThat(guard(owner).admit(List.of(new TableStep.Create(refunds)), having(refunds)))
         .hasSize(1);
   }
 
@@ -157,7 +133,7 @@ class StepGuardTest {
             "p private=p shop.sales,1,email ~collections,0,shop/*",
             false,
             Run.UNKNOWN));
-    TableGuard guard = start("plain", "staging").guard();
+    TableGuard guard = guard(start("plain", "staging"));
     Namespace temporary = new Namespace("shop", "tmp.agg_out." + ID);
 
     assertThat(guard.admit(List.of(new TableStep.Create(temporary)), having(temporary))).isEmpty();
@@ -176,8 +152,7 @@ class StepGuardTest {
     start("next", "staging").seize(Map.of(ORDERS, ID));
 
     assertThat(
-            start("next", "staging")
-                .guard()
+            guard(start("next", "staging"))
                 .admit(List.of(new TableStep.Create(SALES)), having(SALES)))
         .hasSize(1);
   }
@@ -190,7 +165,7 @@ class StepGuardTest {
   @Test
   void rulesForAnotherCollectionDelayNoTakeover() {
     Ownership green = start("green", "staging", RowRules.parse(";shop.sales=filter private="));
-    green.guard().admit(List.of(RESET), having(ORDERS));
+    guard(green).admit(List.of(RESET), having(ORDERS));
     stop("trial");
     assertThat(green.checkWaits()).containsExactly(ORDERS);
   }
@@ -204,6 +179,12 @@ class StepGuardTest {
     Claim claim = new Claim(List.of("relay.a,b", "50%2C"), ORDERS, ID, Claim.State.FOLLOWED);
 
     assertThat(Claim.of(claim.toDocument())).isEqualTo(claim);
+  }
+
+  private static TableGuard guard(Ownership ownership) {
+    return ownership.guard(
+        new OccupiedTables(
+            ownership, (names, all) -> Map.of(), CopyState.NEW, Set.of(), any -> false));
   }
 
   private Ownership overwrite(String pipeline) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.checkpoint.internal.scope.RowRules;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.Subset;
-import java.util.Set;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,16 +15,18 @@ class WriterTest {
   private static final String RULES = "f1+p1 private=p1 shop.users,a1,email";
   private static final Writer WRITER =
       Writer.ofTexts("shop", "", "", RULES, false, "")
-          .with(
-              new WriterDetails(
-                  "shop/a b,~c/-d",
-                  "{shop=copy}",
-                  "f0;shop.x=",
-                  Set.of(USERS, new Namespace("shop", "a, ~b%"))));
+          .with(new WriterDetails("shop/a b,~c/-d", "{shop=copy}", true));
 
   @Test
   void theStoredRecordKeepsAllDetails() {
     assertThat(Writer.of(WRITER.toDocument())).isEqualTo(WRITER);
+  }
+
+  @Test
+  void theFiltersAndRefusalsThatAnEarlierReleaseHasStoredAreIgnored() {
+    String stored = RULES + " ~filters,0,f0 ~refused,0,shop.users,shop.orders";
+
+    assertThat(Writer.ofTexts("shop", "", "", stored, false, "").rulesText()).isEqualTo(RULES);
   }
 
   @Test

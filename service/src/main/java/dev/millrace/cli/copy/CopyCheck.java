@@ -1,6 +1,7 @@
 package dev.millrace.cli.copy;
 
 import dev.millrace.checkpoint.CheckpointStore.Stored;
+import dev.millrace.checkpoint.internal.scope.RestoredSource;
 import dev.millrace.checkpoint.internal.scope.StoredScope;
 import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.ExitCode;
@@ -14,12 +15,12 @@ import dev.millrace.internal.log.Remark;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
-import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
+import dev.millrace.owner.internal.OwnSource;
 import dev.millrace.owner.internal.OwnerMessages;
 import dev.millrace.sink.internal.KeptRows;
 import dev.millrace.source.mongo.ViewOpener;
@@ -30,15 +31,13 @@ import dev.millrace.wiring.OwnerCheck;
 import dev.millrace.wiring.Wiring;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
+import java.util.UUID;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether the command {@code millrace copy} may begin. It runs the checks of {@code
@@ -56,7 +55,7 @@ final class CopyCheck {
       Set.of(
           "MR-SOURCE-NO-STREAM",
           "MR-HISTORY-LOST",
-          "MR-SOURCE-RESTORED",
+          RestoredSource.CODE,
           "MR-SOURCE-DIRECT",
           "MR-SOURCE-OPLOG-UNKNOWN");
 
@@ -130,6 +129,8 @@ final class CopyCheck {
     refuseErrors(
         source.findings().stream()
             .filter(it -> !overwrite || !it.code().equals(POSITION_OF_OTHER_SOURCE))
+            // The pipeline's start refuses that, and stores the evidence for later runs.
+            .filter(it -> !it.code().equals(RestoredSource.CODE))
             .toList());
     source.stored().ifPresent(this::refuseIfRunning);
     Optional<Checkpoint> checkpoint = source.stored().flatMap(Stored::checkpoint);
@@ -139,10 +140,11 @@ final class CopyCheck {
     // Reuse the collections that the source check has found, unless it could not read the resume
     // position from the target (ofTarget is that error), or a user has added, removed or paused
     // collections during an earlier run (edits).
-    Set<Namespace> collections =
+    Map<Namespace, UUID> uuids =
         source.ofTarget().isEmpty() && before.edits().equals(CopyState.Edits.NONE)
-            ? source.sample().collections()
+            ? source.sample().uuids()
             : collections();
+    Set<Namespace> collections = uuids.keySet();
     // If reading the resume position from the target has failed too, add that error to the message,
     // so that the user learns of both at once.
     nothingToCopy(collections, overwrite ? before : CopyState.NONE)
@@ -163,9 +165,7 @@ final class CopyCheck {
     }
 
     Map<Namespace, String> foreign =
-        new HashMap<>(
-            pipeline.target().foreignRows(pipeline.name(), collections, recordedIn(before)));
-    foreign.keySet().removeIf(it -> awaitsOverwriting(before.collections().get(it)));
+        new OwnerCheck(wiring, pipeline).foreignData(uuids, checkpoint);
     Map<Namespace, String> owned =
         overwrite
             ? Map.of()
@@ -236,27 +236,6 @@ final class CopyCheck {
           .forEach(name -> samples.sample(name).forEach(it -> secrets.add(name, it)));
     }
     return secrets.warning().map(text -> Finding.warning(CopyCodes.SECRETS, text));
-  }
-
-  /**
-   * Whether an earlier run with {@code --overwrite} has recorded that this collection's rows must
-   * be replaced, but stopped before the snapshot began. The user need not give the option again.
-   */
-  private static boolean awaitsOverwriting(@Nullable CollectionCopy it) {
-    return it != null && it.isPending() && it.uuid() == null && it.recovery().removalRequested();
-  }
-
-  /**
-   * The collections that earlier runs have recorded. Leaves out those that cannot be copied, and
-   * those known only from their rows in the target ({@code isFound}).
-   */
-  private static Set<Namespace> recordedIn(CopyState state) {
-    return state.collections().entrySet().stream()
-        .filter(it ->
-            !it.getValue().isFound()
-                && it.getValue().status() != CollectionCopy.Status.NOT_COPYABLE)
-        .map(Map.Entry::getKey)
-        .collect(Collectors.toSet());
   }
 
   private void refuseErrors(List<Finding> findings) {
@@ -331,8 +310,8 @@ final class CopyCheck {
    * The collections that the arguments select, as if no user had added or removed collections
    * during an earlier run.
    */
-  private Set<Namespace> collections() {
-    return wiring.list(pipeline, CopyState.Edits.NONE).copyable().keySet();
+  private Map<Namespace, UUID> collections() {
+    return OwnSource.uuidsIn(wiring.list(pipeline, CopyState.Edits.NONE));
   }
 
   /**

@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
     name = "run",
     description = {
       "Runs the pipelines until Ctrl-C or SIGTERM.",
-      "Each pipeline delivers the existing documents first (a snapshot; without a configuration file only if MONGO_SNAPSHOT is true), then every change. When a snapshot completes, Millrace deletes rows and documents in the target that do not exist in the source. To keep them, use other names in the target. `millrace check` tests everything without moving data."
+      "Each pipeline delivers the existing documents first (a snapshot; without a configuration file only if MONGO_SNAPSHOT is true), then every change. `millrace check` tests everything without moving data."
     },
     exitCodeList = {
       "0:every pipeline has `snapshot: only`, and all snapshots are complete",
@@ -85,7 +85,7 @@ public final class RunCommand implements Callable<Integer> {
   @Option(
       names = "--overwrite",
       description =
-          "At this start, accept another or an emptied MongoDB, take over the tables of other pipelines, and make the tables equal to the source: DELETE the rows whose documents it lacks. Only for one pipeline, outside a cluster; beside a running instance or cluster, use `millrace start --overwrite`. Default: off.")
+          "At this start, accept another, a restored or an emptied MongoDB, take over the tables of other pipelines and programs, and make the tables equal to the source: DELETE the rows whose documents it lacks. Only for one pipeline, outside a cluster; beside a running instance or cluster, use `millrace start --overwrite`. Default: off.")
   private boolean overwrite;
 
   private RunCommand(Console console) {

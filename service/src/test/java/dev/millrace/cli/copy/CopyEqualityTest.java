@@ -212,7 +212,8 @@ class CopyEqualityTest extends CopyFixture {
       copied("--set", "on_drop=keep");
 
       guarded.restore(0, folder.resolve("backup"));
-      assertThat(copied("--set", "on_drop=keep")).contains("6 documents");
+      assertThat(failed(1, "--set", "on_drop=keep")).contains("MR-SOURCE-RESTORED");
+      assertThat(copied("--set", "on_drop=keep", "--overwrite")).contains("6 documents");
       assertThat(sql("SELECT name FROM users ORDER BY id")).containsExactly("Ada", "Linus");
       assertThat(sql("SELECT name FROM later")).containsExactly("Ada");
       assertThat(copied("--set", "on_drop=keep")).contains("0 documents");

@@ -7,6 +7,7 @@ import dev.millrace.cli.Ran;
 import dev.millrace.cli.run.RunningProgram;
 import dev.millrace.config.ConfigReader;
 import dev.millrace.config.ConfigResult;
+import dev.millrace.config.MillraceConfig;
 import dev.millrace.lab.Ports;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
@@ -15,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -177,11 +179,17 @@ class KeptRowsCommandsTest extends CopyFixture {
   void checkDoesNotAnnounceTheDeletionOfRowsThatStay() throws Exception {
     sql("CREATE TABLE users (id TEXT PRIMARY KEY, document TEXT)");
     sql("INSERT INTO users VALUES ('9', '{}')");
-    Path archive = configure(NO_DELETES, "");
 
-    assertThat(output(0, configure(ALL, ""), "check")).contains("will DELETE");
-    assertThat(output(0, archive, "check")).contains("will REPLACE").doesNotContain("will DELETE");
-    runOnce(archive);
+    assertThat(output(1, configure(ALL, ""), "check")).contains("To DELETE it");
+    Path archive = configure(NO_DELETES, "");
+    assertThat(output(1, archive, "check")).contains("OVERWRITE the rows").doesNotContain("DELETE");
+    MillraceConfig config =
+        ((ConfigResult.Valid) new ConfigReader(Map.of()).file(archive)).config();
+    try (RunningProgram running =
+        RunningProgram.start(
+            config.with(List.of(config.pipelines().getFirst().overwriting(Set.of()))))) {
+      awaitCopied(running);
+    }
     assertThat(sql("SELECT id FROM users")).containsExactlyInAnyOrder("1", "2", "9");
   }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.mongodb.MongoNamespace;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoDatabase;
-import dev.millrace.cli.ProgramInThisJvm;
+import dev.millrace.cli.Ran;
 import dev.millrace.lab.Lab;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.SystemTest;
@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,7 +42,8 @@ class OwnCollectionsTest extends CopyFixture {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aFirstStartReplacesOnlyTheCollectionsThatTheSourceHas(boolean scans) throws IOException {
+  void aFirstStartWithOverwriteReplacesOnlyTheCollectionsThatTheSourceHas(boolean scans)
+      throws IOException {
     mirror.getCollection("users").insertOne(document(7, "own"));
     mirror.getCollection("orders").insertOne(document(7, "own"));
     Path file = folder.resolve("millrace.yaml");
@@ -64,10 +64,8 @@ class OwnCollectionsTest extends CopyFixture {
                 Lab.mongo().uri(),
                 database,
                 mirror.getName()));
-    try (ProgramInThisJvm program =
-        new ProgramInThisJvm(Map.of(), List.of(file.toString()), folder.resolve("log"))) {
-      assertThat(program.await()).isTrue();
-    }
+    Ran ran = Ran.of(List.of("run", "--overwrite"), file.toString());
+    assertThat(ran.code()).as(ran.toString()).isZero();
 
     assertThat(mirror.getCollection("users").countDocuments()).isEqualTo(2);
     assertThat(mirror.getCollection("orders").countDocuments()).isEqualTo(2);

@@ -34,11 +34,6 @@ public final class ColumnCodes {
                     "The only collection needs a table whose name another program's table has, without the columns `id` (unique) and `document`. Or its `id` or `version` is not text. Millrace has not changed it. Or Millrace lost its records, and a column has values that fit no field.",
                     "For a column, follow the message. If the table is meant for this collection, add the missing columns. Otherwise rename it, or choose other names with `sink.table`. Then run `millrace restart`."),
                 new Code(
-                    prefix + "OVER",
-                    Reaction.CONTINUES,
-                    "A table contains rows that the pipeline did not write. A snapshot deletes those without a document in MongoDB, and saves rows of other programs in table `NAME_before_millrace`.",
-                    "To keep the table, stop the pipeline with `millrace stop`, and choose other names with `sink.table`."),
-                new Code(
                     prefix + "TABLE-GONE",
                     Reaction.SNAPSHOTS,
                     "Another program dropped a table of the pipeline.",

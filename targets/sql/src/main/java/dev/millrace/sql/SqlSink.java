@@ -13,6 +13,7 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.model.Term;
+import dev.millrace.owner.internal.FilledTable;
 import dev.millrace.owner.internal.OwnerStore;
 import dev.millrace.sink.Delivery;
 import dev.millrace.sink.Parcel;
@@ -165,6 +166,12 @@ public final class SqlSink extends TableWriter implements TimedSink {
   @Override
   protected Bookkeeping<Connection, SQLException> books() {
     return new Bookkeeping<>(suspended, deadLetters, commits);
+  }
+
+  @Override
+  public Map<Namespace, FilledTable> filledTables(
+      Set<Namespace> sources, boolean includesRecorded) {
+    return new ExistingRows(database, config.name()).filledTables(sources, includesRecorded);
   }
 
   @Override

@@ -4,6 +4,7 @@ import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
+import dev.millrace.owner.internal.FilledTable;
 import dev.millrace.owner.internal.OwnedTables;
 import dev.millrace.owner.internal.OwnerStore;
 import dev.millrace.sql.database.Database;
@@ -587,6 +588,12 @@ public final class SqlTableView implements OwnedTables {
   @Override
   public void close() {
     database.close();
+  }
+
+  @Override
+  public Map<Namespace, FilledTable> filledTables(
+      Set<Namespace> sources, boolean includesRecorded) {
+    return new ExistingRows(database, config.name()).filledTables(sources, includesRecorded);
   }
 
   @Override

@@ -4,12 +4,10 @@ import dev.millrace.checkpoint.CheckpointStore.Stored;
 import dev.millrace.checkpoint.internal.BatchChain;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
-import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.owner.internal.Owners;
-import dev.millrace.sql.catalog.AdoptedTables;
 import dev.millrace.sql.catalog.Catalog;
 import dev.millrace.sql.catalog.TableInventory;
 import dev.millrace.sql.database.Database;
@@ -26,7 +24,6 @@ import dev.millrace.sql.state.TableNames;
 import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.ColumnRules;
 import dev.millrace.table.DataMark;
-import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.MissingTables;
 import dev.millrace.table.TableOptions;
 import dev.millrace.writer.batch.Bookkeeping;
@@ -173,9 +170,6 @@ final class Takeover {
     TableInventory.Findings found = catalog.inventory().findUnversionedAndDropped();
     warnOfUnversioned(found.unversioned());
     catalog.foreignKeys().review(Set.of());
-    if (inTarget.isEmpty()) {
-      warnOfExistingRows(catalog, owners);
-    }
     Set<Namespace> droppedByUser = found.droppedByUser();
     catalog.markForRecreation(droppedByUser);
     inTarget.ifPresent(
@@ -238,29 +232,6 @@ final class Takeover {
           .risk(Warning.Risk.DELETES)
           .log(Takeover.class);
     }
-  }
-
-  private void warnOfExistingRows(Catalog catalog, Owners owners) throws SQLException {
-    Map<Namespace, String> replicated = catalog.known();
-    DeclaredTypes source = config.columns().declared();
-    replicated
-        .keySet()
-        .removeIf(it ->
-            owners.isForeign(it)
-                || !source.readsDatabase(it.database())
-                || !source.replicates(it, CopyState.Edits.NONE));
-    ExistingRows.of(
-            config,
-            catalog.inventory().filled(replicated.values()),
-            "stop the pipeline now and choose")
-        .ifPresent(rows ->
-            Warning.of(
-                    database.dialect().code(AdoptedTables.OVERWRITE_CODE),
-                    "{}: {}",
-                    database.name(),
-                    rows)
-                .risk(Warning.Risk.DELETES)
-                .log(Takeover.class));
   }
 
   /**

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.model.Change;
 import dev.millrace.model.CopyState;
-import dev.millrace.model.Finding;
 import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
@@ -29,9 +28,6 @@ public abstract class ExistingRowsCases {
 
   protected abstract FreshDatabase place();
 
-  /** What {@code check} says. */
-  protected abstract Optional<Finding> found(String pipeline);
-
   @AfterEach
   void close() {
     sink.ifPresent(Sink::close);
@@ -52,10 +48,10 @@ public abstract class ExistingRowsCases {
     parcel.send(source.checkpoint(TERM).with(CopyState.NEW)).await();
   }
 
-  private void make(String more) {
+  private void make() {
     execute(
-        "CREATE TABLE orders (id TEXT PRIMARY KEY, document %s%s)"
-            .formatted(place().documentType(), more));
+        "CREATE TABLE orders (id TEXT PRIMARY KEY, document %s, version TEXT)"
+            .formatted(place().documentType()));
     execute("INSERT INTO orders (id, document) VALUES ('1', '{}'), ('7', '{}')");
   }
 
@@ -78,36 +74,11 @@ public abstract class ExistingRowsCases {
 
   @Test
   void savesTheRowsOfAPersonBeforeASnapshotDeletesThem() {
-    make(", version TEXT");
+    make();
     start("orders");
     snapshot();
     assertThat(ids("orders_before_millrace")).containsExactly("7");
     snapshot();
     assertThat(place().tables()).doesNotContain("orders_before_millrace_2");
-  }
-
-  @Test
-  void savesTheRowsOfAPersonsTableWithoutVersions() {
-    make("");
-    start("orders");
-    snapshot();
-    assertThat(ids("orders_before_millrace")).containsExactly("1", "7");
-    snapshot();
-    assertThat(place().tables()).doesNotContain("orders_before_millrace_2");
-  }
-
-  @Test
-  void warnsOfRowsThatThePipelineDidNotWrite() {
-    assertThat(found("orders")).isEmpty();
-    make(", version TEXT");
-    execute("CREATE TABLE theirs (id INTEGER PRIMARY KEY)");
-    Finding warning = found("orders").orElseThrow();
-    assertThat(warning.message()).contains("write: orders. ");
-    assertThat(warning.level()).isEqualTo(Finding.Level.WARNING);
-    assertThat(warning.code()).isEqualTo(place().dialect().code("OVER"));
-    start("orders");
-    deliver(source.insert(ORDERS, new BsonDocument("_id", new BsonInt32(1))));
-    assertThat(found("orders")).isEmpty();
-    assertThat(found("other")).as("no other pipeline can delete the owner's rows").isEmpty();
   }
 }

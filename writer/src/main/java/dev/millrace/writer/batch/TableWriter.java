@@ -3,6 +3,7 @@ package dev.millrace.writer.batch;
 import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
+import dev.millrace.owner.internal.FilledTable;
 import dev.millrace.owner.internal.OwnerStore;
 import dev.millrace.owner.internal.OwningSink;
 import dev.millrace.owner.internal.TableGuard;
@@ -56,6 +57,18 @@ public abstract class TableWriter
   @Override
   public Optional<OwnerStore> owners() {
     return Optional.empty();
+  }
+
+  /** A sink that has {@link #owners} must override this. */
+  @Override
+  public Map<Namespace, FilledTable> filledTables(
+      Set<Namespace> collections, boolean includesRecorded) {
+    throw new UnsupportedOperationException("this sink records no owners");
+  }
+
+  @Override
+  public final boolean keepsHistory(Namespace collection) {
+    return options.columns().rules().of(collection).history();
   }
 
   @Override

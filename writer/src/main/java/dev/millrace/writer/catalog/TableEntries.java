@@ -92,6 +92,13 @@ public final class TableEntries {
     return of(collection).map(TableEntry::table);
   }
 
+  /** As {@link #tableOf}, with what {@link #reloadNames} has found. */
+  Optional<String> latestTableOf(Namespace collection) {
+    return Optional.ofNullable(latest.get(collection))
+        .filter(it -> !it.isClaim())
+        .map(TableEntry::table);
+  }
+
   /** The name that the collection's table has, or would get. */
   public String presentOrFreeName(Namespace collection) {
     return tableOf(collection).orElseGet(() -> freeName(collection));

@@ -3,10 +3,8 @@ package dev.millrace.checkpoint.internal.scope;
 import dev.millrace.model.LastingSetting;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.Subset;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SequencedMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
@@ -29,16 +27,6 @@ public final class FilterFingerprints {
                 PREFIX + it.fingerprint(), ofFilter(it), LastingSetting.Effect.AT_ONCE, ""))
         .distinct()
         .toList();
-  }
-
-  /**
-   * Returns the fingerprints of the filters alone, as the text of {@link DocumentFingerprints}. It
-   * is empty if no collection has a filter.
-   */
-  public static String textOf(Subset subset) {
-    SequencedMap<String, String> byPattern = new LinkedHashMap<>();
-    subset.rules().forEach(it -> byPattern.putIfAbsent(it.collections(), ofFilter(it.subset())));
-    return subset.filtersAny() ? new DocumentFingerprints(ofFilter(subset), byPattern).text() : "";
   }
 
   private static String ofFilter(Subset subset) {

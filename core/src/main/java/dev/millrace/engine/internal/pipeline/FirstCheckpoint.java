@@ -1,6 +1,7 @@
 package dev.millrace.engine.internal.pipeline;
 
 import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.checkpoint.internal.scope.RestoredSource;
 import dev.millrace.engine.PipelinePlan;
 import dev.millrace.engine.SettingChanges;
 import dev.millrace.engine.internal.pipeline.StartFacts.History;
@@ -57,6 +58,9 @@ record FirstCheckpoint(Checkpoint checkpoint, Optional<DocumentTimes> documentTi
       reader.now();
     }
     Checkpoint start = checkpoint(history, target.term(), source.stream(), snapshots, settings);
+    if (!history.isLost() && target.stored().filter(RestoredSource::isNotedIn).isPresent()) {
+      start = RestoredSource.notedIn(start);
+    }
     Optional<DocumentTimes> documentTimes =
         TimedSource.timesOf(source.stream()).filter(any -> ExactStart.suits(target.sink()));
     if (documentTimes.isPresent()) {
@@ -85,7 +89,14 @@ record FirstCheckpoint(Checkpoint checkpoint, Optional<DocumentTimes> documentTi
             : new StartSurvey(source.history(), settled.progress(), target.sink(), reader)
                 .gather(settled.overwrite(), outdated);
 
-    CopyState decided = applyDecision(plan, StartDecision.of(facts), settings);
+    StartDecision decision = StartDecision.of(facts, plan.copy().historyLost());
+    if (decision instanceof StartDecision.Stop && source.history().isRestored()) {
+      target
+          .stored()
+          .filter(it -> !RestoredSource.isNotedIn(it))
+          .ifPresent(it -> target.store().save(RestoredSource.notedIn(it.in(target.term()))));
+    }
+    CopyState decided = applyDecision(plan, decision, settings);
     CopyState marked = ChangedFilters.mark(decided, facts, plan.settings(), target.sink(), reader);
     return target.times().map(it -> StartTimes.storeIn(marked, it, facts)).orElse(marked);
   }

@@ -1,5 +1,6 @@
 package dev.millrace.engine.internal.pipeline;
 
+import dev.millrace.checkpoint.internal.scope.RestoredSource;
 import dev.millrace.engine.PipelinePlan;
 import dev.millrace.engine.internal.pipeline.StartFacts.History;
 import dev.millrace.internal.PrivateFingerprints;
@@ -75,6 +76,12 @@ record OpenedSource(
       StartFrom startFrom,
       CopyState copy,
       boolean overwrites) {
+    if (overwrites && stored.filter(RestoredSource::isNotedIn).isPresent()) {
+      // The stream could open at an expired position, and that start would use up the consent.
+      throw new MillraceException(
+          new Failure.PositionLost(RestoredSource.CODE, "MongoDB was restored from a backup"),
+          null);
+    }
     try {
       return connecting.open(stored, startFrom, copy.edits());
     } catch (MillraceException e) {

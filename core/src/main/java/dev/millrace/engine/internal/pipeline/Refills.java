@@ -123,10 +123,7 @@ final class Refills {
             }
           });
       for (Namespace name : all) {
-        CollectionCopy next =
-            needsOverwriting(copy, name)
-                ? again(copy, name)
-                : Objects.requireNonNull(copy.collections().get(name));
+        CollectionCopy next = overwritten(copy, name);
         if (next.isPending()) {
           // Claiming the table lets the snapshot replace rows that the pipeline did not write.
           changed.put(name, next.claimingTable());
@@ -145,26 +142,31 @@ final class Refills {
   }
 
   /**
-   * Schedules the snapshots of tables that were taken from other pipelines. They leave kept rows in
-   * place.
+   * Schedules the snapshots of tables that were taken from other pipelines or programs. They leave
+   * kept rows in place.
    */
   static CopyState replacing(CopyState copy, Set<Namespace> taken) {
     Map<Namespace, CollectionCopy> changed = new HashMap<>();
-    taken.stream()
-        .filter(it -> needsOverwriting(copy, it))
-        .forEach(it -> changed.put(it, again(copy, it).claimingTable()));
+    for (Namespace name : taken) {
+      CollectionCopy next = overwritten(copy, name);
+      if (next.isPending()) {
+        changed.put(name, next.claimingTable());
+      }
+    }
     return copy.updating(changed);
   }
 
   /**
-   * Whether overwriting needs a new snapshot of this collection. It does not if the collection
-   * cannot be copied, or if a snapshot that replaces its rows has already begun. Such a snapshot
-   * continues: if each start with {@code --overwrite} restarted it, it might never finish.
+   * Returns the collection's progress with a new snapshot, unless it cannot be copied, or a
+   * snapshot that replaces its rows has already begun. Such a snapshot continues: if each start
+   * with {@code --overwrite} restarted it, it might never finish.
    */
-  private static boolean needsOverwriting(CopyState copy, Namespace name) {
+  private static CollectionCopy overwritten(CopyState copy, Namespace name) {
     CollectionCopy it = copy.collections().get(name);
-    return it == null
-        || !(it.status() == Status.NOT_COPYABLE || (it.replaces() && it.uuid() != null));
+    return it != null
+            && (it.status() == Status.NOT_COPYABLE || (it.replaces() && it.uuid() != null))
+        ? it
+        : again(copy, name);
   }
 
   private static CollectionCopy again(CopyState copy, Namespace name) {

@@ -65,11 +65,11 @@ final class ReplacedSource {
       return Optional.of(
           "In MongoDB, all collections of the pipeline are missing or empty, and no change explains that");
     }
-    // The server has documents, but an application soon writes to a new server too. AFTER_RESTORE
+    // The server has documents, but an application soon writes to a new server too. isRestored()
     // means that the server lacks a write that the target has, so it is either new or restored
     // from a backup. A backup would have kept the collections' UUIDs, and the caller has found
     // none of them.
-    boolean isNew = facts.history().beginning() == Beginning.AFTER_RESTORE && known.hasUniqueUuid();
+    boolean isNew = facts.history().isRestored() && known.hasUniqueUuid();
     return isNew
         ? Optional.of("MongoDB has another history, and each of its collections is a new one")
         : Optional.empty();

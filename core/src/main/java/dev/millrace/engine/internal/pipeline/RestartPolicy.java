@@ -1,5 +1,6 @@
 package dev.millrace.engine.internal.pipeline;
 
+import dev.millrace.checkpoint.internal.scope.RestoredSource;
 import dev.millrace.codes.Codes;
 import dev.millrace.codes.Reaction;
 import dev.millrace.engine.CopyPlan;
@@ -112,7 +113,7 @@ public class RestartPolicy {
         yield new Next.After(Duration.ZERO);
       }
       case Failure.PositionLost lost ->
-          copy.isOn() && copy.historyLost() == HistoryLost.RESNAPSHOT
+          copy.isOn() && copy.historyLost() != HistoryLost.FAIL
               ? snapshotAgain(lost)
               : new Next.Stop(lost);
       // Another process has taken the term. This instance "prevails" if the cluster confirms that
@@ -158,7 +159,7 @@ public class RestartPolicy {
     historyLosses = advanced ? 1 : historyLosses + 1;
     baseline = to;
     beginning =
-        lost.code().equals("MR-SOURCE-RESTORED")
+        lost.code().equals(RestoredSource.CODE)
             ? Beginning.AFTER_RESTORE
             : Beginning.AFTER_LOST_HISTORY;
     return historyLosses >= MAX_HISTORY_LOSSES

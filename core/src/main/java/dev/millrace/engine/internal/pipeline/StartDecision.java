@@ -1,5 +1,7 @@
 package dev.millrace.engine.internal.pipeline;
 
+import dev.millrace.checkpoint.internal.scope.RestoredSource;
+import dev.millrace.engine.CopyPlan.HistoryLost;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
@@ -11,7 +13,7 @@ import java.util.Optional;
 /**
  * Whether a pipeline starts, and which collections then get a new snapshot. Such a snapshot ends by
  * deleting the target's rows whose documents it did not find. To find out why a start has led to
- * such deletions, read {@link #of}. That method does no I/O, and depends only on its argument.
+ * such deletions, read {@link #of}. That method does no I/O, and depends only on its arguments.
  */
 sealed interface StartDecision {
   /**
@@ -29,7 +31,7 @@ sealed interface StartDecision {
   /** The pipeline must not start until a person has decided. */
   record Stop(Failure.Fatal reason) implements StartDecision {}
 
-  static StartDecision of(StartFacts facts) {
+  static StartDecision of(StartFacts facts, HistoryLost reaction) {
     StartFacts.History history = facts.history();
     List<Finding> notices = new ArrayList<>();
     CopyState progress = facts.progress();
@@ -60,6 +62,11 @@ sealed interface StartDecision {
         return new Stop(replacedSourceError.get());
       }
       progress = ReplacedSource.accepted(facts, progress);
+    }
+    if (history.isRestored()
+        && reaction == HistoryLost.RESNAPSHOT_UNLESS_RESTORED
+        && facts.overwriting().isEmpty()) {
+      return new Stop(RestoredSource.refusal());
     }
     if (progress.active() && facts.overwriting().isPresent()) {
       progress = Refills.overwriting(progress, facts.followed(), facts.overwriting().get());

@@ -1,5 +1,6 @@
 package dev.millrace.engine.internal.pipeline;
 
+import dev.millrace.checkpoint.internal.scope.RestoredSource;
 import dev.millrace.engine.CopyPlan.Overwrite;
 import dev.millrace.internal.PrivateFingerprints;
 import dev.millrace.model.Checkpoint;
@@ -51,6 +52,12 @@ record StartFacts(
 
     boolean isLost() {
       return beginning != Beginning.STORED;
+    }
+
+    /** Whether changes were lost because the source lacks a write that the target has. */
+    boolean isRestored() {
+      return beginning == Beginning.AFTER_RESTORE
+          || (isLost() && stored.filter(RestoredSource::isNotedIn).isPresent());
     }
 
     /** Whether the source reports no changes since the checkpoint, because either is of scans. */

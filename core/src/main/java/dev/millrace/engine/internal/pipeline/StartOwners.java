@@ -11,6 +11,7 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
 import dev.millrace.owner.internal.ExclusiveSink;
 import dev.millrace.owner.internal.Namesakes;
+import dev.millrace.owner.internal.OccupiedTables;
 import dev.millrace.owner.internal.OwnSource;
 import dev.millrace.owner.internal.OwnerStore;
 import dev.millrace.owner.internal.Owners;
@@ -178,11 +179,21 @@ final class StartOwners {
             : Seizure.NONE;
     Set<Namespace> seized = seizure.listed().keySet();
     CopyState own = withoutForeignTables(ownership, progress);
+    Set<Namespace> replaced = new HashSet<>(seized);
+    if (overwrites()) {
+      replaced.addAll(occupiedTables(ownership, progress).seize());
+    }
     return new Settlement(
-        own.active() ? Refills.replacing(own, seized) : own,
+        own.active() ? Refills.replacing(own, replaced) : own,
         overwrite == null ? null : including(overwrite, seized, ownership),
         Optional.of(ownership),
         seizure);
+  }
+
+  private OccupiedTables occupiedTables(Ownership ownership, CopyState progress) {
+    OwningSink owning = (OwningSink) sink;
+    return new OccupiedTables(
+        ownership, owning, progress, sink.suspended().keySet(), owning::keepsHistory);
   }
 
   /** A neighbour keeps a table if this source has nothing to put there. */
@@ -264,9 +275,10 @@ final class StartOwners {
         .ownership()
         .ifPresent(ownership -> {
           ownership.seize(settled.seizure().all());
-          ownership.inherit(snapshots);
+          OccupiedTables occupied = occupiedTables(ownership, snapshots);
+          ownership.inherit(snapshots, occupied);
           ownership.findOutdated(snapshots, sink::collections);
-          ((OwningSink) sink).guardWith(ownership.guard());
+          ((OwningSink) sink).guardWith(ownership.guard(occupied));
         });
     return settled.ownership();
   }

@@ -31,8 +31,7 @@ final class StartTimes {
     RuleChanges rules = new RuleChanges(history);
     // After a restore of the source, or with --overwrite, the rows may not come from the source's
     // current history.
-    boolean mayBeOtherData =
-        history.beginning() == Beginning.AFTER_RESTORE || facts.overwriting().isPresent();
+    boolean mayBeOtherData = history.isRestored() || facts.overwriting().isPresent();
     Map<Namespace, CollectionCopy> changed = new HashMap<>();
     decided
         .collections()

@@ -1,6 +1,5 @@
 package dev.millrace.engine.internal.snapshot;
 
-import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Change;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
@@ -11,7 +10,6 @@ import dev.millrace.model.KeyRange;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.CopySource.Entry;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +42,6 @@ final class CatalogEvents {
 
   /** Withdraws the commit point before an event that makes a collection incomplete. */
   void beforeEvent(Change.Streamed change) {
-    newName(change).filter(followed).ifPresent(this::warnIfRowsAreForeign);
     if (change instanceof Change.Dropped dropped) {
 
       dropped
@@ -60,36 +57,6 @@ final class CatalogEvents {
         && !renameMovesAllRows(renamed)) {
       commitPoints.withdraw(
           "collection %s was renamed to %s".formatted(change.namespace(), renamed.to()));
-    }
-  }
-
-  /** Returns the name that a replicated collection gets with this event. */
-  private static Optional<Namespace> newName(Change.Streamed change) {
-    return switch (change) {
-      case Change.Created it when it.contents() != Change.Created.Contents.NOT_REPLICATED ->
-          Optional.of(it.namespace());
-      case Change.Renamed it -> Optional.of(it.to());
-      case Change.Dropped it -> it.renamedTo();
-      default -> Optional.empty();
-    };
-  }
-
-  /**
-   * Warns if a new collection takes over a table whose rows this pipeline did not write. The target
-   * cannot give this warning, because it regards the table as the pipeline's own after the first
-   * insert.
-   */
-  private void warnIfRowsAreForeign(Namespace name) {
-    CollectionSnapshot it = progress.find(name);
-    if (it != null && it.copy().isFound() && !context.sink().keptRows().any()) {
-      Warning.of(
-              "MR-SINK-LEFTOVER",
-              "unless the target is MongoDB, Millrace DELETES the documents of {collection} that the target had before this pipeline, because the source now has a collection with that name",
-              name)
-          .advice(
-              "If you need them, exclude the collection, and restore deleted ones from a backup of the target")
-          .risk(Warning.Risk.DELETES)
-          .log(SnapshotCatalog.class);
     }
   }
 
@@ -173,7 +140,8 @@ final class CatalogEvents {
     CollectionSnapshot it = progress.find(created.namespace());
     return it != null
         && it.copy().status() == Status.LEFT
-        && newName(created).filter(followed).isPresent();
+        && created.contents() != Change.Created.Contents.NOT_REPLICATED
+        && followed.test(created.namespace());
   }
 
   private void created(Change.Created created) {

@@ -71,7 +71,6 @@ final class SnapshotCatalog {
    */
   private final boolean hadEarlierSnapshots;
 
-  private boolean awaitsFirstListing;
   private boolean listingWanted = true;
   private int generationCount;
 
@@ -86,7 +85,6 @@ final class SnapshotCatalog {
     this.unreported = new UnreportedCollections(context);
     this.scanDrops = new ScanDrops(context);
     this.events = new CatalogEvents(this, context, commitPoints, followed, unreported);
-    this.awaitsFirstListing = progress.state().awaitsFirstListing();
     this.hadEarlierSnapshots = progress.barrier() != ClusterTime.NONE;
     // Mark unfollowed collections at once, without waiting for the next listing. If an operator
     // added one again before that listing, it would look as if it had always been followed, and no
@@ -137,10 +135,6 @@ final class SnapshotCatalog {
       // Cache the answers of copiesBeside() for all new collections, with one request.
       context.sink().preloadCopiesBeside(newCollectionsIn(listing));
     }
-    if (awaitsFirstListing) {
-      claimTables(listing);
-      awaitsFirstListing = false;
-    }
     unreported.keepOnly(listing.collections().keySet());
     List<CollectionSnapshot> before = new ArrayList<>(progress.all());
     listing
@@ -166,20 +160,6 @@ final class SnapshotCatalog {
     for (CollectionSnapshot each : List.copyOf(progress.all())) {
       if (each.copy().status() == Status.DONE && each.copy().uuid() == null) {
         progress.forget(each.namespace);
-      }
-    }
-  }
-
-  /**
-   * Allows the snapshots of a pipeline's first start to replace rows that the pipeline did not
-   * write. This applies only to the collections that the source has in the first listing.
-   */
-  private void claimTables(Listing listing) {
-    for (CollectionSnapshot it : progress.all()) {
-      if ((it.copy().isFound() || it.copy().isPending())
-          && listing.collections().get(it.namespace) instanceof Entry.Copyable) {
-        it.update(it.copy().claimingTable());
-        progress.changed();
       }
     }
   }
@@ -276,9 +256,7 @@ final class SnapshotCatalog {
                 "MR-SINK-LEFTOVER",
                 "old documents of {collection} stay in the target, although the source has no such collection, because Millrace has no record of writing them",
                 it.namespace)
-            .advice(
-                "If the source creates that collection, Millrace can DELETE them, unless the target is MongoDB. To keep them, exclude it from the pipeline. If you do not need them, delete their table or topic")
-            .risk(Warning.Risk.DELETES)
+            .advice("If you do not need them, delete their table or topic")
             .log(SnapshotCatalog.class);
       }
       return;

@@ -119,7 +119,8 @@ class PipelineStartTest {
             """
             source.connect sink.identify store.begin sink.fence
             sink.collections source.open source.copying
-            owners.read owners.register owners.read source.copying reader.list reader.list sink.seize
+            owners.read owners.register owners.read source.copying reader.list
+            source.copying reader.list reader.list sink.seize
             sink.writtenCollections sink.collections stream.landmark store.save owners.replace sink.guardWith
             """);
     assertThat(claims.get("shop.orders").includes("shop")).isTrue();
@@ -244,6 +245,8 @@ class PipelineStartTest {
             owners,
             "ownersBeforeFence",
             owners,
+            "filledTables",
+            Map.of(),
             "seize",
             Set.of()),
         Sink.class,

@@ -5,6 +5,7 @@ import static org.junit.jupiter.params.provider.Arguments.argumentSet;
 
 import dev.millrace.checkpoint.internal.age.Freshness;
 import dev.millrace.checkpoint.internal.age.TableTime;
+import dev.millrace.engine.CopyPlan.HistoryLost;
 import dev.millrace.engine.CopyPlan.Overwrite;
 import dev.millrace.internal.PrivateFingerprints;
 import dev.millrace.model.Checkpoint;
@@ -45,6 +46,8 @@ class StartDecisionTest {
 
   private static final String NO_SNAPSHOT = "begin";
   private static final String ALL_AGAIN = "begin orders users";
+  private static final String RESTORED = "stop MR-SOURCE-RESTORED";
+  private static final String NOTED = "source.restored=" + Long.toHexString(THEN);
   private static final String STOP = "stop MR-POSITION-FOREIGN";
 
   /** A stream of two filled collections, whose user sees only the name of the replica set. */
@@ -64,6 +67,8 @@ class StartDecisionTest {
     String deployment = "rs0";
     String storedScope = "shop/*";
     String scope = "shop/*";
+    String settings = "";
+    HistoryLost reaction = HistoryLost.RESNAPSHOT;
     boolean isFirst;
     boolean takesSnapshots = true;
     @Nullable Landmark landmark = new Landmark(THEN, "shop");
@@ -76,6 +81,11 @@ class StartDecisionTest {
 
     Start restored() {
       beginning = Beginning.AFTER_RESTORE;
+      return this;
+    }
+
+    Start byDefault() {
+      reaction = HistoryLost.RESNAPSHOT_UNLESS_RESTORED;
       return this;
     }
 
@@ -105,7 +115,7 @@ class StartDecisionTest {
     }
 
     StartDecision decide() {
-      return StartDecision.of(facts());
+      return StartDecision.of(facts(), reaction);
     }
 
     /** The time of the users' table in the first checkpoint of this start. */
@@ -123,7 +133,7 @@ class StartDecisionTest {
               : CopyState.NONE;
       Checkpoint checkpoint =
           new Checkpoint(
-              stored, new Term(1), storedDeployment, storedScope, "", progress, "", landmark);
+              stored, new Term(1), storedDeployment, storedScope, "", progress, settings, landmark);
       return new StartFacts(
           new StartFacts.History(
               isFirst ? Optional.empty() : Optional.of(checkpoint),
@@ -178,7 +188,22 @@ class StartDecisionTest {
         row("an ordinary restart", it -> {}, NO_SNAPSHOT),
         row("the first start", it -> it.isFirst = true, NO_SNAPSHOT),
         row("lost history", Start::historyLost, ALL_AGAIN),
+        row("lost history, by default", it -> it.byDefault().historyLost(), ALL_AGAIN),
         row("a restored backup", Start::restored, ALL_AGAIN),
+        row("a restored backup, by default", it -> it.byDefault().restored(), RESTORED),
+        row(
+            "a restored backup, with consent",
+            it -> it.byDefault().restored().overwrites(true),
+            ALL_AGAIN),
+        row(
+            "the oplog has expired since a restore was refused",
+            it -> it.byDefault().historyLost().settings = NOTED,
+            RESTORED),
+        row(
+            "the position has moved since a restore",
+            it -> it.byDefault().historyLost().settings = "source.restored=1",
+            ALL_AGAIN),
+        row("the lost writes are back", it -> it.byDefault().settings = NOTED, NO_SNAPSHOT),
         row("the next scan", Start::scans, ALL_AGAIN),
         row("a stream after scans", it -> it.scans().opened = ofStream(THEN + HOUR), ALL_AGAIN),
         row("other collections", it -> it.scope = "shop/orders,users", NO_SNAPSHOT),

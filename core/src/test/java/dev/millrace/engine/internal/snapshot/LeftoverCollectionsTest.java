@@ -62,7 +62,7 @@ class LeftoverCollectionsTest {
         .extracting(ILoggingEvent::getFormattedMessage)
         .singleElement()
         .asString()
-        .contains("MR-SINK-LEFTOVER", "leftover.old", "DELETE");
+        .contains("MR-SINK-LEFTOVER", "leftover.old");
     assertThat(context.announcements().isEmpty()).isTrue();
 
     catalog
@@ -72,20 +72,6 @@ class LeftoverCollectionsTest {
     assertThat(context.progress().pending())
         .singleElement()
         .matches(it -> it.copy().replaces(), "ends with a sweep");
-  }
-
-  @Test
-  void warnsWhenAnEventClaimsTheRowsOfAnotherWriter() {
-    Change.Created created =
-        new Change.Created(CatalogFixture.event(Operation.CREATE, OLD, new UUID(0, 1), 3));
-
-    catalog.events().beforeEvent(created);
-
-    assertThat(log.list)
-        .extracting(ILoggingEvent::getFormattedMessage)
-        .singleElement()
-        .asString()
-        .contains("MR-SINK-LEFTOVER", "leftover.old", "DELETES");
   }
 
   @Test

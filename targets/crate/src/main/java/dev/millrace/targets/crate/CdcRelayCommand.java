@@ -18,7 +18,7 @@ import picocli.CommandLine.TypeConversionException;
     name = CdcRelay.NAME,
     description = {
       "Replicates one MongoDB collection to one CrateDB table, until Ctrl-C or SIGTERM.",
-      "Delivers the existing documents first, then every change. After a restart it resumes where it stopped. When a snapshot completes, Millrace deletes rows of the table whose documents do not exist in MongoDB."
+      "Delivers the existing documents first, then every change. After a restart it resumes where it stopped."
     },
     exitCodeList = {
       "0:with --snapshot only: the snapshot is complete",
@@ -106,7 +106,7 @@ public final class CdcRelayCommand implements PipelineCommand {
   @Option(
       names = "--overwrite",
       description = {
-        "At this start, accept another or an emptied MongoDB, take the table over from another pipeline, and make it equal to the source: DELETE the rows whose documents it lacks. Default: off."
+        "At this start, accept another, a restored or an emptied MongoDB, take the table over from another pipeline or program, and make it equal to the source: DELETE the rows whose documents it lacks. Default: off."
       })
   private boolean overwrite;
 

@@ -73,7 +73,7 @@ class CdcRelayConfigTest {
     assertThat(pipeline.checkpoint())
         .isEqualTo(new CheckpointConfig.Source(new Namespace("testdrive", "cs_resume_tokens")));
     assertThat(pipeline.copy().snapshot()).isEqualTo(Snapshot.INITIAL);
-    assertThat(pipeline.copy().historyLost()).isEqualTo(HistoryLost.RESNAPSHOT);
+    assertThat(pipeline.copy().historyLost()).isEqualTo(HistoryLost.RESNAPSHOT_UNLESS_RESTORED);
     assertThat(pipeline.target())
         .isEqualTo(
             new CrateTarget(

@@ -205,17 +205,6 @@ class CrateForeignTablesTest extends CrateFixture {
   }
 
   @Test
-  void findsRowsOfOtherProgramsAndPipelines() {
-    makeForeign("orders");
-    deliver(started(), source.insert(ITEMS, doc(1, "a")));
-    CrateTarget target = config(TableName.OF_COLLECTION, OnForeignTable.REFUSE);
-
-    assertThat(target.foreignRows("orders", Set.of(ORDERS, ITEMS), Set.of(ITEMS)))
-        .containsOnlyKeys(ORDERS);
-    assertThat(target.foreignRows("another", Set.of(ITEMS), Set.of())).containsOnlyKeys(ITEMS);
-  }
-
-  @Test
   void givesASecondCollectionItsOwnTable() {
     Sink sink = begun(RELAYS, OnForeignTable.REFUSE);
     deliver(sink, source.insert(ORDERS, doc(1, "a")), source.insert(ITEMS, doc(1, "b")));

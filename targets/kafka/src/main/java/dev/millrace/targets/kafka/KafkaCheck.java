@@ -152,7 +152,7 @@ final class KafkaCheck {
                 if (!config.topics().isShared()
                     || HeaderMaker.namespaces(record.headers()).contains(name)) {
                   owners
-                      .otherOwnerOf(name, record)
+                      .otherWriterOf(name, record)
                       .ifPresent(
                           it -> found.computeIfAbsent(topic, any -> new TreeSet<>()).add(it));
                 }

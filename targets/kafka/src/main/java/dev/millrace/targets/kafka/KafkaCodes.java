@@ -33,7 +33,7 @@ public final class KafkaCodes implements CodeSection {
         new Code(
             "MR-KAFKA-FOREIGN",
             Reaction.CONTINUES,
-            "A topic has documents of another pipeline. No snapshot, drop, rename or repair of this pipeline removes their keys.",
+            "A topic has records of another pipeline or program. No snapshot, drop or rename of this pipeline removes their keys. `verify --repair` removes only those of a program.",
             "Give each pipeline its own `sink.topic`. To DELETE the keys that this source does not have, add `--overwrite` to `start`, `run` or `copy` once."),
         new Code(
             "MR-KAFKA-INTERRUPTED",

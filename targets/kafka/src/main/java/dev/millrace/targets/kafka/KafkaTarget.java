@@ -80,6 +80,11 @@ record KafkaTarget(
   }
 
   @Override
+  public boolean mirrorsDocuments() {
+    return value == ValueForm.DOCUMENT;
+  }
+
+  @Override
   public Map<String, String> rowSettings() {
     return Map.of("sink.tombstones", String.valueOf(tombstones));
   }

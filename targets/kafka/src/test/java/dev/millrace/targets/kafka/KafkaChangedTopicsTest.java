@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.bson.BsonInt32;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -141,12 +142,15 @@ class KafkaChangedTopicsTest extends PipelineFixture {
   @Test
   void writesATombstoneIntoEachPartitionThatHasTheDeletedDocument() throws Exception {
     administrator.create(topic, 2, Map.of());
+    RecordHeaders own = new RecordHeaders();
+    own.add("version", RecordMaker.utf8("0".repeat(24)));
+    own.add("writer", RecordMaker.utf8(config.stateTopic()));
     new Clients(config, "earlier")
         .write(
             IntStream.range(0, 4)
                 .mapToObj(i ->
                     new ProducerRecord<>(
-                        topic, i % 2, RecordMaker.utf8(Integer.toString(i / 2)), new byte[1]))
+                        topic, i % 2, RecordMaker.utf8(Integer.toString(i / 2)), new byte[1], own))
                 .toList());
     start();
     Generation next = source.generation();
@@ -200,7 +204,7 @@ class KafkaChangedTopicsTest extends PipelineFixture {
   @ParameterizedTest
   @NullSource
   @ValueSource(strings = {"v2", "9", "FFFFFFFFFFFFFFFFFFFFFFFF-1"})
-  void sweepsTheRecordOfAnotherProducerWhateverItsVersionHeaderIs(String version) throws Exception {
+  void keepsTheRecordOfAnotherProducerWhateverItsVersionHeaderIs(String version) throws Exception {
     administrator.create(topic, 1, Map.of());
     ProducerRecord<byte[], byte[]> foreign =
         new ProducerRecord<>(topic, RecordMaker.utf8("7"), new byte[1]);
@@ -210,6 +214,6 @@ class KafkaChangedTopicsTest extends PipelineFixture {
     Generation next = source.generation();
     deliver(new Change.Reset(users, next), source.read(users, document(1, 1), next));
     deliver(new Change.Swept(users, next));
-    assertThat(keys(topic)).containsExactly("1");
+    assertThat(keys(topic)).containsExactlyInAnyOrder("1", "7");
   }
 }

@@ -8,6 +8,7 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
+import dev.millrace.owner.internal.FilledTable;
 import dev.millrace.owner.internal.OwnerStore;
 import dev.millrace.owner.internal.Owners;
 import dev.millrace.settings.Secret;
@@ -33,8 +34,9 @@ import dev.millrace.targets.mongodb.state.SuspendedCollections;
 import dev.millrace.targets.mongodb.state.WrittenCollections;
 import dev.millrace.targets.mongodb.writing.BatchPart;
 import dev.millrace.targets.mongodb.writing.CollectionErrors;
-import dev.millrace.targets.mongodb.writing.CollectionOwnership;
 import dev.millrace.targets.mongodb.writing.CollectionSteps;
+import dev.millrace.targets.mongodb.writing.ExistingDocuments;
+import dev.millrace.targets.mongodb.writing.LateRecords;
 import dev.millrace.targets.mongodb.writing.MongoBatch;
 import dev.millrace.targets.mongodb.writing.MovedCollections;
 import dev.millrace.targets.mongodb.writing.PartTransaction;
@@ -99,6 +101,8 @@ final class MongoSink extends TableWriter {
 
   private final Components components;
   private final CollectionSteps steps;
+  private final LateRecords lateRecords;
+  private final ExistingDocuments existing;
 
   /** Runs requests on other threads, so that closing the sink can interrupt them. */
   private final SinkCalls calls;
@@ -144,9 +148,9 @@ final class MongoSink extends TableWriter {
     CollectionErrors errors = new CollectionErrors(target, collections, config.uri().reveal());
     Bookkeeping<ClientSession, RuntimeException> books =
         new Bookkeeping<>(suspended, deadLetters, commits);
-    CollectionOwnership ownership =
-        new CollectionOwnership(target, collections, written, state, suspended);
-    this.steps = new CollectionSteps(target, collections, written, state, books, errors, ownership);
+    this.lateRecords = new LateRecords(target, collections, written, state, suspended);
+    this.steps =
+        new CollectionSteps(target, collections, written, state, books, errors, lateRecords);
     this.components =
         new Components(
             target,
@@ -157,13 +161,23 @@ final class MongoSink extends TableWriter {
             books,
             options,
             steps,
-            ownership,
             errors,
             config.misfits());
     this.afterCutover =
         () -> config.wayBackOf().map(new WayBackStart(target, config, pipeline, state)::after);
     this.calls = new SinkCalls(target, "millrace-" + pipeline + "-mongodb");
     this.owners = new MongoOwnerStore(target, config, state, written, calls::call);
+    this.existing =
+        new ExistingDocuments(
+            collections, written, new MongoOwnerStore(target, config, pipeline), errors);
+  }
+
+  @Override
+  public Map<Namespace, FilledTable> filledTables(
+      Set<Namespace> sources, boolean includesRecorded) {
+    return calls.call(
+        "looking for existing documents in",
+        () -> existing.filledTables(sources, includesRecorded));
   }
 
   @Override
@@ -247,7 +261,7 @@ final class MongoSink extends TableWriter {
     // Add to `written` the collections that earlier versions of Millrace wrote but did not list.
     targetCheckpoint
         .map(it -> Owners.read(owners).withoutForeignTables(it.copy()))
-        .ifPresent(components.ownership()::recordDelivered);
+        .ifPresent(lateRecords::recordDelivered);
     if (!missing.isEmpty()) {
       withdrawCommitPoint("a target collection no longer exists");
     }

@@ -144,12 +144,6 @@ public record MongoTarget(
   }
 
   @Override
-  public Map<Namespace, String> foreignRows(
-      String pipeline, Set<Namespace> collections, Set<Namespace> recorded) {
-    return MongoTargetCheck.foreignDocuments(this, pipeline, collections);
-  }
-
-  @Override
   public List<LastingSetting> lastingSettings() {
     return List.of(
         LastingSetting.ofDocuments("sink.namespaces", new TreeMap<>(namespaces)),

@@ -8,7 +8,6 @@ import dev.millrace.model.Change;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
-import dev.millrace.owner.internal.Owners;
 import dev.millrace.settings.Secret;
 import dev.millrace.source.mongo.internal.connection.ServerFacts;
 import dev.millrace.targets.Cutover;
@@ -20,20 +19,15 @@ import dev.millrace.targets.mongodb.client.TargetClient;
 import dev.millrace.targets.mongodb.client.TargetCollection;
 import dev.millrace.targets.mongodb.client.TargetNames;
 import dev.millrace.targets.mongodb.cutover.CutoverRecord;
-import dev.millrace.targets.mongodb.state.MongoOwnerStore;
 import dev.millrace.targets.mongodb.state.StateDocument;
-import dev.millrace.targets.mongodb.state.WrittenCollections;
 import dev.millrace.targets.mongodb.writing.CollectionErrors;
 import dev.millrace.targets.mongodb.writing.CollectionWriter;
 import dev.millrace.targets.mongodb.writing.TargetCollections;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
-import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 
 /** Checks a MongoDB target for {@code millrace check}, and rolls back all writes. */
@@ -86,31 +80,6 @@ public final class MongoTargetCheck {
     check.rolledBack(session -> check.insertInto(config.settings().states(), session));
     trial.documents().forEach(document -> check.write(document).ifPresent(findings::add));
     return findings;
-  }
-
-  /** Finds target collections that contain documents and do not belong to this pipeline. */
-  static Map<Namespace, String> foreignDocuments(
-      MongoTarget config, String pipeline, Set<Namespace> sources) {
-    try (TargetClient target = new TargetClient(config.settings())) {
-      TargetCollections collections = new MongoTargetCheck(target, config).collections;
-      return target.translatingErrors(
-          "looking for existing documents in",
-          () -> {
-            Set<BsonBinary> written =
-                Set.copyOf(
-                    new WrittenCollections(target, config.database(), pipeline).read().values());
-            Owners owners = Owners.read(new MongoOwnerStore(target, config.settings(), pipeline));
-            Map<Namespace, String> found = new HashMap<>();
-            for (Namespace source : sources) {
-              collections
-                  .find(source)
-                  .filter(it -> !written.contains(it.uuid()) || !owners.othersOf(source).isEmpty())
-                  .filter(it -> !collections.isEmpty(it.name()))
-                  .ifPresent(it -> found.put(source, "collection " + it.name()));
-            }
-            return found;
-          });
-    }
   }
 
   private static boolean isSame(TargetClient target, ServerFacts facts, Secret source) {

@@ -66,19 +66,6 @@ public final class MongoTargetCodes implements CodeSection {
             "The pipeline has written collections under their own names, but an entry such as `shop.*: mirror.*` gives them others. Earlier versions ignored such an entry. If the new collections are empty, this is a warning, and a snapshot fills them.",
             "To keep the old names, remove the entry. To move, drop or rename the collections that have the new names."),
         new Code(
-            "MR-MONGODB-OCCUPIED",
-            Reaction.SNAPSHOTS,
-            "A collection has joined the pipeline after its first start, and its target collection has documents that the pipeline did not write. Millrace keeps them, and suspends this collection.",
-            "Rename the target collection, exclude the source collection, or map it to another name with `sink.namespaces`. To DELETE the documents, drop the target collection, or add `--overwrite` to `start`, `run` or `copy` once."),
-        new Code(
-            "MR-MONGODB-OVER",
-            Reaction.CONTINUES,
-            "A target collection already contains documents. When the snapshot "
-                + "completes, Millrace DELETES every document in it that does not exist in "
-                + "the source.",
-            "To keep them, stop the pipeline now with `millrace stop`, and map the collection to another name"
-                + " with `sink.namespaces`."),
-        new Code(
             "MR-MONGODB-RENAME",
             Reaction.CONTINUES,
             "A renamed collection does not exist in the target (`snapshot: never`).",

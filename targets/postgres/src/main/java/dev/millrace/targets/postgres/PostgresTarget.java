@@ -9,7 +9,6 @@ import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.settings.DatabaseLogin;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
-import dev.millrace.sql.ExistingRows;
 import dev.millrace.sql.SqlCheckpointStore;
 import dev.millrace.sql.SqlDeadLetterStore;
 import dev.millrace.sql.SqlSink;
@@ -30,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 
 /**
  * A schema of a PostgreSQL database.
@@ -102,21 +100,6 @@ public record PostgresTarget(
   @Override
   public List<Finding> check(Trial trial) {
     return PostgresCheck.run(this, trial);
-  }
-
-  @Override
-  public Optional<Finding> existingRows(String pipeline) {
-    try (PostgresDatabase database = PostgresDatabase.open(this, pipeline)) {
-      return ExistingRows.check(database, tables, pipeline);
-    }
-  }
-
-  @Override
-  public Map<Namespace, String> foreignRows(
-      String pipeline, Set<Namespace> collections, Set<Namespace> recorded) {
-    try (PostgresDatabase database = PostgresDatabase.open(this, pipeline)) {
-      return ExistingRows.tablesFilledByOthers(database, tables, pipeline, collections, recorded);
-    }
   }
 
   @Override

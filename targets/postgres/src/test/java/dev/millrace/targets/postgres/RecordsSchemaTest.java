@@ -139,7 +139,6 @@ class RecordsSchemaTest extends ColumnFixture {
     for (PostgresTarget wrong : List.of(target(data, data), target(data, other))) {
       assertThat(assertRefused(() -> start(wrong))).contains("`sink.records_schema` to " + records);
       assertThat(problems(wrong)).singleElement().asString().startsWith(SchemaMarkers.CODE);
-      assertRefused(() -> wrong.existingRows("orders"));
       try (CheckpointStore store = wrong.positions("orders")) {
         assertRefused(store::read);
       }

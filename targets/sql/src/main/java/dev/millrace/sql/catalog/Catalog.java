@@ -87,11 +87,8 @@ public final class Catalog {
   /** Detects writes that a user's trigger or rule has silently skipped. */
   private final SkippedWrites skippedWrites;
 
-  /**
-   * The tables that another program had filled before Millrace began to use (<em>adopted</em>)
-   * them.
-   */
-  private final AdoptedTables adopted;
+  /** The tables that already had rows when this catalog assigned them to their collections. */
+  private final Set<String> adoptedWithRows = new HashSet<>();
 
   /** Finds the tables again if their list in {@code millrace_collections} was lost. */
   private final UnrecordedTables unrecorded;
@@ -163,7 +160,6 @@ public final class Catalog {
     this.definitions = new TableDefinitions(parts);
     this.foreignKeys = new ForeignKeyCatalog(parts);
     this.rowSecurity = new RowSecurity(parts);
-    this.adopted = new AdoptedTables(parts);
     this.unrecorded = new UnrecordedTables(parts);
     this.replaced = new ReplacedTables(this, parts);
   }
@@ -217,8 +213,8 @@ public final class Catalog {
     return replaced;
   }
 
-  AdoptedTables adopted() {
-    return adopted;
+  boolean wasAdoptedWithRows(String table) {
+    return adoptedWithRows.contains(table);
   }
 
   /**
@@ -430,7 +426,8 @@ public final class Catalog {
     } else {
       new TableNumbers(dialect, connection).record(name);
       if (inventory().hasRows(name)) {
-        adopted.add(namespace, name);
+        adoptedWithRows.add(name);
+        privateRows.takenOver(name);
       }
       if (typed.isPresent()) {
         typed.get().adopted(name);
@@ -536,7 +533,6 @@ public final class Catalog {
    */
   public void committed() {
     mismatches().committed();
-    adopted.committed();
     droppedByUser.removeAll(recreated);
     recreated.clear();
   }
@@ -549,13 +545,11 @@ public final class Catalog {
     Map<Namespace, Reason> wereIncomplete = new LinkedHashMap<>(incomplete);
     Set<Namespace> wereRecreated = Set.copyOf(recreated);
     Runnable undoMissingValues = mismatches().prepareUndo();
-    Runnable undoAdopted = adopted.prepareUndo();
     return () -> {
       forget(names);
       incomplete.putAll(wereIncomplete);
       recreated.addAll(wereRecreated);
       undoMissingValues.run();
-      undoAdopted.run();
     };
   }
 
@@ -567,7 +561,6 @@ public final class Catalog {
     skippedWrites.rolledBack();
     mismatches().rolledBack(names);
     for (Namespace name : names) {
-      adopted.rolledBack(name);
       try {
         close(name);
       } catch (SQLException e) {
@@ -578,9 +571,7 @@ public final class Catalog {
 
   /** Discards the cached state after a rollback of the whole transaction. */
   public void forget() {
-    Set<Namespace> all = new HashSet<>(open.collections());
-    all.addAll(adopted.emptied());
-    forget(all);
+    forget(Set.copyOf(open.collections()));
     incomplete.clear();
     recreated.clear();
     mismatches().rolledBack();

@@ -1,11 +1,13 @@
 package dev.millrace.sql.catalog;
 
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.internal.sweep.SweepCheck;
 import dev.millrace.sink.internal.sweep.Verdict;
 import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.database.KeyRanges;
 import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.state.UnchangedRows;
 import dev.millrace.sql.table.ColumnReview;
@@ -76,8 +78,16 @@ public final class Sweeps {
     }
     tables.incomplete().remove(namespace);
     if (!table.isVersioned() && !step.keepsRows()) {
-      tables.adopted().saveAll(namespace, table.shape());
       removeAll(table, namespace, step.version(), oneByOne);
+    }
+    if (table.isVersioned() && tables.wasAdoptedWithRows(table.shape().name())) {
+      // Another program's version, such as v2, can sort above all of Millrace's. The snapshot could
+      // then neither replace nor sweep the row.
+      rows(table)
+          .ranges()
+          .execute(
+              "UPDATE %s SET version = NULL WHERE length(version) <> %s"
+                  .formatted(dialect.quoted(table.shape().name()), step.version().length()));
     }
     if (table.isVersioned() && rows(table).hasRowWhere(TableRows.ALL)) {
       unchanged.begin(namespace);
@@ -194,11 +204,8 @@ public final class Sweeps {
     if (verdict instanceof Verdict.NothingStale) {
       return false;
     }
-    tables
-        .adopted()
-        .save(
-            table.shape(),
-            "length(coalesce(version, '')) <> %s AND %s".formatted(version.length(), unseen));
+    saveRows(
+        table, "length(coalesce(version, '')) <> %s AND %s".formatted(version.length(), unseen));
     if (verdict instanceof Verdict.Only(Set<String> keys)) {
       Map<String, Row> deletes = new TreeMap<>();
       keys.forEach(key -> deletes.put(key, new Row.Gone(version)));
@@ -209,6 +216,30 @@ public final class Sweeps {
     }
     remove(table, unseen, namespace, version, oneByOne);
     return false;
+  }
+
+  /**
+   * Copies the stale rows that have no version of Millrace. A user may have inserted them, or an
+   * earlier release may have adopted their table without consent.
+   */
+  private void saveRows(Table table, String condition) throws SQLException {
+    String name = table.shape().name();
+    KeyRanges ranges = rows(table).ranges();
+    if (config.softDeletes() || !ranges.hasRowWhere(condition)) {
+      return;
+    }
+    String copy = tables.parts().names().unused(name + "_before_millrace");
+    dialect.ddl().createPrivateCopy(connection, name, copy, "1 = 0");
+    ranges.execute(
+        "INSERT INTO %s SELECT * FROM %s WHERE %s"
+            .formatted(dialect.quoted(copy), dialect.quoted(name), condition));
+    Warning.of(
+            "MR-ROWS-KEPT",
+            "{}: a snapshot moves the rows of table {table} that Millrace did not write to table {table}",
+            tables.parts().database(),
+            name,
+            copy)
+        .log(Sweeps.class);
   }
 
   /** Narrows a SQL condition to the rows that are not marked as deleted. */

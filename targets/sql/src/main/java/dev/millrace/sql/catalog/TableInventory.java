@@ -1,6 +1,8 @@
 package dev.millrace.sql.catalog;
 
 import dev.millrace.model.Namespace;
+import dev.millrace.owner.internal.FilledTable;
+import dev.millrace.owner.internal.FilledTable.Author;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.database.StatementQueue;
 import dev.millrace.sql.state.TableNames;
@@ -9,19 +11,17 @@ import dev.millrace.writer.columns.OptionalColumns;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 /**
- * Finds the tables that are unversioned, were dropped by a user, or were filled by another program.
- * It changes nothing. An unversioned table lacks the column {@code version}, so it cannot show
- * which of two states of a document is newer.
+ * Finds the tables that are unversioned, were dropped by a user, or have rows. It changes nothing.
+ * An unversioned table lacks the column {@code version}, so it cannot show which of two states of a
+ * document is newer.
  *
  * <p>Every method works inside the open transaction.
  */
@@ -103,46 +103,35 @@ public final class TableInventory {
         .isPresent();
   }
 
-  /**
-   * Finds the collections whose present or future tables have rows of another program or pipeline.
-   *
-   * @param recorded the collections whose registered tables belong to this pipeline, and are
-   *     skipped
-   * @return for each collection found, the word "table" and the table's name, for messages
-   */
-  public Map<Namespace, String> tablesFilledByOthers(
-      Set<Namespace> collections, Set<Namespace> recorded) throws SQLException {
-    if (dialect.metadata().tableNames(connection).isEmpty()) {
-      return Map.of();
-    }
-    Map<Namespace, String> known = names.knownIfAny();
-    Map<Namespace, String> found = new HashMap<>();
+  /** Implements {@link dev.millrace.owner.internal.FilledTables#filledTables}. */
+  public Map<Namespace, FilledTable> filledTables(
+      Set<Namespace> collections, boolean includesRecorded) throws SQLException {
+    boolean hasRecords = names.exists();
+    Map<Namespace, FilledTable> found = new HashMap<>();
     StatementQueue.of(connection)
         .together(
-            collections.stream()
-                .filter(it -> !(known.containsKey(it) && recorded.contains(it)))
-                .toList(),
+            collections,
             each -> {
-              String table = known.containsKey(each) ? known.get(each) : names.expected(each);
-              if (hasRows(table)) {
-                found.put(each, "table " + table);
+              Optional<String> recorded = hasRecords ? names.of(each) : Optional.empty();
+              if (recorded.isEmpty() || includesRecorded) {
+                String table = recorded.isPresent() ? recorded.get() : names.expected(each);
+                examine(table).ifPresent(it -> found.put(each, it));
               }
             });
     return found;
   }
 
-  /** Filters the tables by {@link #hasRows}. */
-  public Set<String> filled(Collection<String> tables) throws SQLException {
-    Set<String> filled = new LinkedHashSet<>(tables);
-    StatementQueue.of(connection)
-        .together(
-            tables,
-            table -> {
-              if (!hasRows(table)) {
-                filled.remove(table);
-              }
-            });
-    return filled;
+  private Optional<FilledTable> examine(String table) throws SQLException {
+    if (!dialect.metadata().exists(connection, table)) {
+      return Optional.empty();
+    }
+    if (dialect.metadata().optionalColumns(connection, table).isEmpty()) {
+      return Optional.of(new FilledTable.Unsuitable());
+    }
+    Author author = names.kindOf(table).isPresent() ? Author.MILLRACE : Author.UNKNOWN;
+    return hasRows(table)
+        ? Optional.of(new FilledTable.Rows("table " + table, author))
+        : Optional.empty();
   }
 
   /** Whether the table has Millrace's columns and at least one row. */

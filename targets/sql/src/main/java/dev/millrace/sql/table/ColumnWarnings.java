@@ -93,8 +93,7 @@ public final class ColumnWarnings {
                 table,
                 namespace,
                 reason.encoded())
-            .advice(
-                "If `millrace status` shows no such snapshot, run `millrace snapshot`, which also deletes the rows whose documents no longer exist"));
+            .advice("If `millrace status` shows no such snapshot, run `millrace snapshot`"));
     snapshots.request(namespace, reason);
   }
 

@@ -9,7 +9,6 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
 import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.sink.Sink;
-import dev.millrace.sql.ExistingRows;
 import dev.millrace.sql.SqlDeadLetterStore;
 import dev.millrace.sql.SqlSink;
 import dev.millrace.sql.SqlTableUpgrade;
@@ -28,7 +27,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** A SQLite file. */
 public record SqliteTarget(Path file, TableOptions tables) implements SqlTarget {
@@ -67,27 +65,6 @@ public record SqliteTarget(Path file, TableOptions tables) implements SqlTarget 
                   .formatted(file, folder.toFile().getUsableSpace() / 1_000_000)));
     }
     return findings;
-  }
-
-  @Override
-  public Optional<Finding> existingRows(String pipeline) {
-    if (!Files.exists(file)) {
-      return Optional.empty();
-    }
-    try (SqliteFile database = SqliteFile.openToRead(file)) {
-      return ExistingRows.check(database, tables, pipeline);
-    }
-  }
-
-  @Override
-  public Map<Namespace, String> foreignRows(
-      String pipeline, Set<Namespace> collections, Set<Namespace> recorded) {
-    if (!Files.exists(file)) {
-      return Map.of();
-    }
-    try (SqliteFile database = SqliteFile.openToRead(file)) {
-      return ExistingRows.tablesFilledByOthers(database, tables, pipeline, collections, recorded);
-    }
   }
 
   @Override

@@ -26,6 +26,7 @@ import dev.millrace.writer.storage.TableStorage;
 import dev.millrace.writer.storage.UserTables;
 import dev.millrace.writer.storage.internal.RemovableStorage;
 import dev.millrace.writer.storage.internal.SeparableStorage;
+import dev.millrace.writer.storage.internal.SharedStorage;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -46,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * queries.
  */
 public final class CrateStorage
-    implements TableStorage, RecoveringSink, SeparableStorage, RemovableStorage {
+    implements TableStorage, RecoveringSink, SeparableStorage, SharedStorage, RemovableStorage {
   private final CrateClient client;
   private final CrateSettings config;
   private final CrateRecords records;
@@ -104,6 +105,11 @@ public final class CrateStorage
   @Override
   public String renamingAdvice() {
     return NameWarnings.UPGRADE;
+  }
+
+  @Override
+  public boolean leavesAlone(String table) {
+    return new ForeignTables(client, config).exists(table);
   }
 
   @Override

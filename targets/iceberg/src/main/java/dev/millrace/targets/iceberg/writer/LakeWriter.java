@@ -473,8 +473,7 @@ public final class LakeWriter implements Tables<RuntimeException>, AutoCloseable
                 "older rows of the table of {collection} can lack values until a new snapshot completes, because {}",
                 collection,
                 reason)
-            .advice(
-                "If `millrace status` shows no such snapshot, run `millrace snapshot`, which also deletes the rows whose documents no longer exist"));
+            .advice("If `millrace status` shows no such snapshot, run `millrace snapshot`"));
     if (checkpoint().copy().active()) {
       if (!suspensions.contains(collection)) {
         needsCommit = true;

@@ -55,7 +55,7 @@ public final class RecordOwners {
             topic,
             String.join(" and ", owners))
         .advice(
-            "No snapshot, drop or repair removes their keys, unless that pipeline has the same source and rules, and has stopped. To keep both, set another `sink.topic`. To DELETE the keys that this source does not have, add --overwrite to `start`, `run` or `copy` once")
+            "No snapshot or drop removes their keys, except those of a stopped pipeline with the same source and rules. To keep both, set another `sink.topic`. To DELETE the keys that this source does not have, add --overwrite to `start`, `run` or `copy` once")
         .risk(Warning.Risk.DELETES);
   }
 
@@ -68,9 +68,18 @@ public final class RecordOwners {
         && !HeaderMaker.writer(record.headers()).equals(config.stateTopic());
   }
 
+  /** Describes who has written the record; empty if a snapshot or a drop may remove it. */
+  public Optional<String> otherWriterOf(Namespace collection, ConsumerRecord<?, ?> record) {
+    boolean isOfProgram =
+        record.value() != null
+            && HeaderMaker.version(record.headers()).isEmpty()
+            && !isSeized(collection, record);
+    return isOfProgram ? Optional.of("another program") : otherOwnerOf(collection, record);
+  }
+
   /**
-   * Describes the record's owner; empty if this pipeline may remove it. A record that is not from
-   * Millrace has no owner.
+   * Describes the record's owner; empty if a repair may remove it. A record that is not from
+   * Millrace has no owner, so that {@code verify} reports it.
    */
   public Optional<String> otherOwnerOf(Namespace collection, ConsumerRecord<?, ?> record) {
     String writer = HeaderMaker.writer(record.headers());

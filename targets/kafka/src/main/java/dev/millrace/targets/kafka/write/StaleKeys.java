@@ -64,7 +64,10 @@ final class StaleKeys {
    */
   private final Map<Integer, Collection<PartitionKey>> swept = new HashMap<>();
 
-  /** The keys that other pipelines have written, for each dropped or renamed collection. */
+  /**
+   * The keys that other pipelines and programs have written, for each dropped or renamed
+   * collection.
+   */
   private final Map<Namespace, KeyHashes> foreignKeys = new HashMap<>();
 
   /** The other pipelines whose records were read, by topic. */
@@ -106,8 +109,8 @@ final class StaleKeys {
   }
 
   /**
-   * Receives each record of a collection. Another producer's record has an empty version, and so
-   * counts as the oldest.
+   * Receives each record of a collection. A seized record has an empty version, and so counts as
+   * the oldest.
    */
   private interface RecordVisitor {
     void visit(int partition, byte[] key, Content content, String version);
@@ -340,7 +343,7 @@ final class StaleKeys {
 
   private void visit(
       Namespace namespace, ConsumerRecord<byte[], byte[]> record, RecordVisitor visitor) {
-    Optional<String> owner = owners.otherOwnerOf(namespace, record);
+    Optional<String> owner = owners.otherWriterOf(namespace, record);
     if (owner.isPresent()) {
       otherOwners.computeIfAbsent(record.topic(), any -> new TreeSet<>()).add(owner.get());
       visitor.visit(record.partition(), record.key(), Content.FOREIGN_DOCUMENT, "");

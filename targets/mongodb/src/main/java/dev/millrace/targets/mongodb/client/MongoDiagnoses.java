@@ -18,11 +18,7 @@ public final class MongoDiagnoses {
 
   private static final Set<String> COLLECTION_FAILURE_CODES =
       Set.of(
-          "MR-MONGODB-MISSING",
-          "MR-MONGODB-OCCUPIED",
-          "MR-MONGODB-PRIVILEGE",
-          "MR-MONGODB-SHARD-KEY",
-          "MR-MONGODB-VIEW");
+          "MR-MONGODB-MISSING", "MR-MONGODB-PRIVILEGE", "MR-MONGODB-SHARD-KEY", "MR-MONGODB-VIEW");
 
   private static final Set<Integer> COLLECTION_SERVER_ERRORS =
       Set.of(

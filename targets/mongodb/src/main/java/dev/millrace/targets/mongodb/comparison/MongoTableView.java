@@ -14,6 +14,7 @@ import dev.millrace.json.KeyReader;
 import dev.millrace.model.ExactBson;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
+import dev.millrace.owner.internal.FilledTable;
 import dev.millrace.owner.internal.OwnedTables;
 import dev.millrace.owner.internal.OwnerStore;
 import dev.millrace.source.mongo.DocumentsById;
@@ -28,7 +29,9 @@ import dev.millrace.targets.mongodb.state.MongoOwnerStore;
 import dev.millrace.targets.mongodb.state.StateDocument;
 import dev.millrace.targets.mongodb.state.SuspendedCollections;
 import dev.millrace.targets.mongodb.state.WrittenCollections;
+import dev.millrace.targets.mongodb.writing.CollectionErrors;
 import dev.millrace.targets.mongodb.writing.CollectionSteps;
+import dev.millrace.targets.mongodb.writing.ExistingDocuments;
 import dev.millrace.targets.mongodb.writing.TargetCollections;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -276,6 +279,21 @@ public final class MongoTableView implements OwnedTables {
           }
           suspended.load();
           return suspended.contains(namespace);
+        });
+  }
+
+  @Override
+  public Map<Namespace, FilledTable> filledTables(
+      Set<Namespace> sources, boolean includesRecorded) {
+    return target.translatingErrors(
+        "looking for existing documents in",
+        () -> {
+          written.read();
+          CollectionErrors errors =
+              new CollectionErrors(target, collections, config.uri().reveal());
+          return new ExistingDocuments(
+                  collections, written, new MongoOwnerStore(target, config, pipeline), errors)
+              .filledTables(sources, includesRecorded);
         });
   }
 

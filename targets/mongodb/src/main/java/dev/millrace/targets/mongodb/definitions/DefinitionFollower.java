@@ -176,19 +176,27 @@ public final class DefinitionFollower implements AutoCloseable {
     guard.run();
     Map<String, Map<Namespace, Definition>> inSource = new HashMap<>();
     Map<String, Map<Namespace, Definition>> inTarget = new HashMap<>();
-    Set<Namespace> followed = followed();
+    Set<Namespace> writtenSources = written.read().keySet();
+    Set<Namespace> followed = followed(writtenSources);
     compared.keySet().retainAll(followed);
     RuntimeException failed = null;
     for (Namespace name : followed) {
       try {
         Namespace targetName = names.of(name);
-        compare(
-            name,
-            Optional.ofNullable(inSource.computeIfAbsent(name.database(), source::list).get(name)),
+        Optional<Definition> listed =
             Optional.ofNullable(
                 inTarget
                     .computeIfAbsent(targetName.database(), writer.catalog()::list)
-                    .get(targetName)));
+                    .get(targetName));
+        // A collection that the pipeline has not written can be another program's.
+        if (writtenSources.contains(name)
+            || listed.filter(it -> it.kind() == Definition.Kind.COLLECTION).isEmpty()) {
+          compare(
+              name,
+              Optional.ofNullable(
+                  inSource.computeIfAbsent(name.database(), source::list).get(name)),
+              listed);
+        }
       } catch (MongoCommandException e) {
         // Continue with the other collections. It is no error if this one was dropped or renamed.
         failed = DroppedCollections.causedError(e) ? failed : e;
@@ -205,8 +213,8 @@ public final class DefinitionFollower implements AutoCloseable {
     return true;
   }
 
-  private Set<Namespace> followed() {
-    Set<Namespace> followed = new TreeSet<>(written.read().keySet());
+  private Set<Namespace> followed(Set<Namespace> writtenSources) {
+    Set<Namespace> followed = new TreeSet<>(writtenSources);
     if (followsAllDefinitions) {
       followed.addAll(writer.own().sources());
     }

@@ -84,11 +84,10 @@ public final class CollectionErrors {
 
   /**
    * Whether the error suggests that the target collection has lost documents: an update or
-   * replacement did not find its document, or the name belongs to a view, a time series or another
-   * writer's collection.
+   * replacement did not find its document, or the name belongs to a view or a time series.
    */
   boolean showsLoss(Namespace source, RuntimeException e) {
-    return Set.of(MISSING, "MR-MONGODB-OCCUPIED", "MR-MONGODB-VIEW", "MR-MONGODB-SHARD-KEY")
+    return Set.of(MISSING, "MR-MONGODB-VIEW", "MR-MONGODB-SHARD-KEY")
         .contains(failure(source, e).failure().code());
   }
 

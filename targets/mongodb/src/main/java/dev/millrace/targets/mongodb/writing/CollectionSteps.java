@@ -51,7 +51,7 @@ public final class CollectionSteps {
   private final StateDocument state;
   private final Bookkeeping<ClientSession, RuntimeException> books;
   private final CollectionErrors errors;
-  private final CollectionOwnership ownership;
+  private final LateRecords lateRecords;
 
   public CollectionSteps(
       TargetClient target,
@@ -60,14 +60,14 @@ public final class CollectionSteps {
       StateDocument state,
       Bookkeeping<ClientSession, RuntimeException> books,
       CollectionErrors errors,
-      CollectionOwnership ownership) {
+      LateRecords lateRecords) {
     this.target = target;
     this.collections = collections;
     this.written = written;
     this.state = state;
     this.books = books;
     this.errors = errors;
-    this.ownership = ownership;
+    this.lateRecords = lateRecords;
   }
 
   /**
@@ -95,12 +95,6 @@ public final class CollectionSteps {
    */
   void planSnapshot(TableStep.Reset reset, Plan plan) {
     Namespace source = reset.namespace();
-    if (!written.has(source) && !reset.keepsRows()) {
-      collections
-          .find(source)
-          .filter(it -> !collections.isEmpty(it.name()))
-          .ifPresent(it -> warnOfSweep(source, it));
-    }
     TargetCollection it = collections.of(source);
     plan.steps().add(step(reset.keepsRows() ? "keep" : "reset", it, source));
     plan.uuidsAfter().put(source, Optional.of(it.uuid()));
@@ -111,19 +105,6 @@ public final class CollectionSteps {
         .find(sweep.namespace())
         .ifPresent(it ->
             plan.steps().add(step(sweep.keepsRows() ? "keep" : "sweep", it, sweep.namespace())));
-  }
-
-  private void warnOfSweep(Namespace source, TargetCollection it) {
-    Warning.of(
-            "MR-MONGODB-OVER",
-            "Target collection `{name}` ({}) already contains documents. When the snapshot completes, Millrace will DELETE every document in it that does not exist in the source",
-            it.name(),
-            target.name())
-        .advice(
-            "To keep them, stop the pipeline now and map the collection to another name with `sink.namespaces`.")
-        .about(source)
-        .risk(Warning.Risk.DELETES)
-        .log(CollectionSteps.class);
   }
 
   /**
@@ -239,7 +220,7 @@ public final class CollectionSteps {
         finish(step, sources, stored, check);
         if (sources.size() > 1) {
           // The plan could not record the new UUID that a rename to another database gives.
-          ownership.recordIfMissing(sources.getLast());
+          lateRecords.recordIfMissing(sources.getLast());
         }
         target.noteProgress();
         return;
@@ -252,7 +233,7 @@ public final class CollectionSteps {
           if (!written.has(sources.getFirst())) {
             // The collection was not dropped or renamed, so the snapshot must be allowed to repair
             // it.
-            ownership.record(sources.getFirst(), step.getBinary("uuid"));
+            lateRecords.record(sources.getFirst(), step.getBinary("uuid"));
           }
           return;
         }

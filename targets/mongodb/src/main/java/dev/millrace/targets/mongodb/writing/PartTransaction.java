@@ -5,7 +5,6 @@ import com.mongodb.client.ClientSession;
 import dev.millrace.checkpoint.internal.BatchChain;
 import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.model.Checkpoint;
-import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.owner.internal.TableGuard;
@@ -72,7 +71,6 @@ public final class PartTransaction implements Tables<RuntimeException> {
       Bookkeeping<ClientSession, RuntimeException> books,
       TableOptions options,
       CollectionSteps steps,
-      CollectionOwnership ownership,
       CollectionErrors errors,
       MisfitPolicy misfits) {}
 
@@ -166,7 +164,6 @@ public final class PartTransaction implements Tables<RuntimeException> {
           .collections()
           .requireSingleSource(
               name, it -> components.written().has(it) || plan.uuidsAfter().containsKey(it));
-      components.ownership().refuseForeign(name, last.copy());
     }
     return components.collections().of(name).uuid();
   }
@@ -256,57 +253,31 @@ public final class PartTransaction implements Tables<RuntimeException> {
     }
   }
 
-  private void planUnlessForeign(Runnable planning, Namespace name) {
-    plan(
-        () -> {
-          if (plan.uuidsAfter().containsKey(name)
-              || !components.ownership().isForeign(name, last.copy())) {
-            planning.run();
-          }
-        },
-        name);
-  }
-
   /** The part's edits have the collection, so it exists already. */
   @Override
   public void create(Namespace collection) {}
 
   @Override
   public void drop(Namespace collection, DropAction action, String version) {
-    planUnlessForeign(() -> components.steps().planDrop(collection, plan), collection);
+    plan(() -> components.steps().planDrop(collection, plan), collection);
   }
 
   @Override
   public void rename(TableStep.Rename step, DropAction replaced) {
     plan(
-        () -> {
-          if (!components
-              .collections()
-              .nameOf(step.from())
-              .equals(components.collections().nameOf(step.to()))) {
-            components.ownership().refuseForeign(step.to(), last.copy());
-          }
-          components.steps().planRename(step, plan, last.copy().active());
-        },
+        () -> components.steps().planRename(step, plan, last.copy().active()),
         step.from(),
         step.to());
   }
 
   @Override
   public void beginSnapshot(TableStep.Reset step) {
-    Namespace name = step.namespace();
-    CollectionCopy progress = last.copy().collections().get(name);
-    // A snapshot without a UUID only clears a collection that the source no longer has. It must end
-    // the suspension, because the names no longer collide.
-    if (progress != null && progress.uuid() != null && !plan.uuidsAfter().containsKey(name)) {
-      plan(() -> components.ownership().refuseForeign(name, last.copy()), name);
-    }
-    planUnlessForeign(() -> components.steps().planSnapshot(step, plan), name);
+    plan(() -> components.steps().planSnapshot(step, plan), step.namespace());
   }
 
   @Override
   public void endSnapshot(TableStep.Sweep step) {
-    planUnlessForeign(() -> components.steps().planSweep(step, plan), step.namespace());
+    plan(() -> components.steps().planSweep(step, plan), step.namespace());
   }
 
   /** Includes the collections that this part writes for the first time. */

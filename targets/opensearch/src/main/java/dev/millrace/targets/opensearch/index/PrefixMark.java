@@ -35,7 +35,7 @@ public record PrefixMark(String prefix) {
           throw Blame.table(
               Failure.transientFailure(
                   OwnerMessages.FOREIGN,
-                  "index %s belongs to a pipeline with another `sink.prefix`. To keep both, choose another name with `sink.indexes`. To take the index over and DELETE the documents that this pipeline does not have, stop the other pipeline and remove the alias %s"
+                  "index %s belongs to a pipeline with another `sink.prefix`. To keep both, choose another name with `sink.indexes`. To take the index over and DELETE the documents that this pipeline does not have, stop the other pipeline, remove the alias %s and add --overwrite to `start`, `run` or `copy` once"
                       .formatted(index.name(), alias),
                   null));
         });

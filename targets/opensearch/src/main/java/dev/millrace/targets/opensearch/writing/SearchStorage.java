@@ -29,6 +29,7 @@ import dev.millrace.writer.storage.TableStorage;
 import dev.millrace.writer.storage.UserTables;
 import dev.millrace.writer.storage.internal.RemovableStorage;
 import dev.millrace.writer.storage.internal.SeparableStorage;
+import dev.millrace.writer.storage.internal.SharedStorage;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -54,7 +55,12 @@ import tools.jackson.databind.node.ObjectNode;
  * <em>reserved</em> names, which begin with {@code millrace_}, hold Millrace's own state instead.
  */
 public final class SearchStorage
-    implements TableStorage, UserTables, RecoveringSink, SeparableStorage, RemovableStorage {
+    implements TableStorage,
+        UserTables,
+        RecoveringSink,
+        SeparableStorage,
+        SharedStorage,
+        RemovableStorage {
   /**
    * The definition of the index for a temporary collection of MongoDB's {@code $out}. Its documents
    * are later copied to the final index, so this overrides any ingest pipeline or {@code _source}
@@ -150,6 +156,16 @@ public final class SearchStorage
   @Override
   public String otherPlace() {
     return "another `sink.prefix`";
+  }
+
+  @Override
+  public boolean leavesAlone(String table) {
+    return isOfAnotherPrefix(table);
+  }
+
+  @Override
+  public boolean replacesProgram() {
+    return ids.equals(DocumentIds.MONSTACHE);
   }
 
   @Override
