@@ -11,6 +11,8 @@ import com.mongodb.client.model.Updates;
 import dev.millrace.cli.run.RunningProgram;
 import dev.millrace.config.ConfigReader;
 import dev.millrace.config.ConfigResult;
+import dev.millrace.config.MillraceConfig;
+import dev.millrace.config.PipelineConfig;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
 import dev.millrace.lab.MongoServers;
@@ -98,7 +100,10 @@ final class Shop {
    */
   Optional<String> run(Path configuration, BooleanSupplier isSettled) {
     reset();
-    try (RunningProgram program = start(configuration)) {
+    // The target has another document, so that the snapshot must also delete one.
+    MillraceConfig config = read(configuration);
+    PipelineConfig overwriting = config.pipelines().getFirst().overwriting(Set.of());
+    try (RunningProgram program = RunningProgram.start(config.with(List.of(overwriting)))) {
       Optional<String> error = awaitCopy(program, () -> true);
       if (error.isEmpty()) {
         changeTwoCollections();
@@ -109,7 +114,7 @@ final class Shop {
       }
     }
     orders(name).insertOne(new Document("_id", 3));
-    try (RunningProgram program = start(configuration)) {
+    try (RunningProgram program = RunningProgram.start(config)) {
       return awaitCopy(program, isSettled);
     }
   }
@@ -125,10 +130,10 @@ final class Shop {
     }
   }
 
-  private static RunningProgram start(Path configuration) {
+  private static MillraceConfig read(Path configuration) {
     ConfigResult result = new ConfigReader(Map.of()).file(configuration);
     assertThat(result).isInstanceOf(ConfigResult.Valid.class);
-    return RunningProgram.start(((ConfigResult.Valid) result).config());
+    return ((ConfigResult.Valid) result).config();
   }
 
   private Optional<String> awaitCopy(RunningProgram program, BooleanSupplier isSettled) {
