@@ -144,7 +144,7 @@ final class Neighbour implements AutoCloseable {
         .until(
             supervisor::copy,
             view ->
-                (view.listed() || !view.active())
+                (view.listed() || !config.copy().isOn())
                     && view.collections().stream()
                         .noneMatch(it -> !it.suspended() && it.status().isPending()));
   }
