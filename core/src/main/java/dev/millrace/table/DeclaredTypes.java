@@ -63,11 +63,6 @@ public interface DeclaredTypes extends AutoCloseable {
     return false;
   }
 
-  /** False if the pipeline is known to read no collection of this database. */
-  default boolean readsDatabase(String name) {
-    return true;
-  }
-
   /**
    * False if the pipeline is known not to replicate this collection. Its table may then belong to
    * another pipeline.

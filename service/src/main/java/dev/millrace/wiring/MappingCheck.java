@@ -65,7 +65,8 @@ record MappingCheck(Wiring wiring, PipelineConfig pipeline) {
     if (!progress.edits().equals(CopyState.Edits.NONE)) {
       listed = wiring.list(pipeline, progress.edits());
     }
-    Set<Namespace> known = recorded(progress);
+    Set<Namespace> begun = OccupiedTables.begunIn(progress);
+    Set<Namespace> known = new HashSet<>(begun);
     known.addAll(listed.collections().keySet());
     Map<String, Set<String>> unused = target.unusedMappings(known);
     if (unused.isEmpty()) {
@@ -73,7 +74,7 @@ record MappingCheck(Wiring wiring, PipelineConfig pipeline) {
     }
 
     Map<Namespace, UUID> unwritten = new HashMap<>(OwnSource.uuidsIn(listed));
-    unwritten.keySet().removeAll(recorded(progress));
+    unwritten.keySet().removeAll(begun);
     Set<String> endangered =
         new TreeSet<>(new OwnerCheck(wiring, pipeline).foreignData(unwritten, stored).values());
     String cause = describe(unused, listed.collections().keySet());
@@ -96,13 +97,6 @@ record MappingCheck(Wiring wiring, PipelineConfig pipeline) {
     try (CheckpointStore store = wiring.store(pipeline)) {
       return store.read().flatMap(CheckpointStore.Stored::checkpoint);
     }
-  }
-
-  /** The collections that the pipeline has begun to write. */
-  private static Set<Namespace> recorded(CopyState progress) {
-    Set<Namespace> recorded = new HashSet<>(progress.collections().keySet());
-    recorded.removeIf(it -> OccupiedTables.isUnlisted(it, progress));
-    return recorded;
   }
 
   private static String describe(Map<String, Set<String>> unused, Set<Namespace> collections) {

@@ -59,28 +59,28 @@ public record OwnerCheck(Wiring wiring, PipelineConfig pipeline) {
     if (pipeline.target() instanceof ExclusiveTarget) {
       refuseOtherPipeline();
     }
+    return withView((store, tables) -> findings(store, tables, stored)).orElse(List.of());
+  }
+
+  private List<Finding> findings(
+      OwnerStore store, FilledTables tables, Optional<Checkpoint> stored) {
+    Owners owners = Owners.read(store, stored);
+    if (!owners.hasOthers() && !owners.hasPrivateNeighbour() && !pipeline.copy().isOn()) {
+      return List.of();
+    }
     CopyState progress = stored.map(Checkpoint::copy).orElse(CopyState.NONE);
-    return withView(
-            (store, tables) -> {
-              Owners owners = Owners.read(store, stored);
-              if (!owners.hasOthers() && !owners.hasPrivateNeighbour() && !pipeline.copy().isOn()) {
-                return List.<Finding>of();
-              }
-              Map<Namespace, UUID> listed = list(progress);
-              List<Finding> findings = new ArrayList<>(findings(store, owners, progress, listed));
-              Map<Namespace, String> refused = new TreeMap<>();
-              occupied(listed, progress, owners, tables)
-                  .forEach((name, it) -> {
-                    if (it instanceof FilledTable.Rows rows
-                        && rows.author() != FilledTable.Author.REPLACED_PROGRAM) {
-                      refused.put(
-                          name, OwnerMessages.occupied(store, rows.place(), pipeline.keepsRows()));
-                    }
-                  });
-              findings.addAll(errors(refused));
-              return findings;
-            })
-        .orElse(List.of());
+    Map<Namespace, UUID> listed = list(progress);
+    List<Finding> findings = new ArrayList<>(ofOtherPipelines(store, owners, progress, listed));
+    Map<Namespace, String> refused = new TreeMap<>();
+    occupied(listed, progress, owners, tables)
+        .forEach((name, it) -> {
+          if (it instanceof FilledTable.Rows rows
+              && rows.author() != FilledTable.Author.REPLACED_PROGRAM) {
+            refused.put(name, OwnerMessages.occupied(store, rows.place(), pipeline.keepsRows()));
+          }
+        });
+    findings.addAll(errors(refused));
+    return findings;
   }
 
   private Map<Namespace, FilledTable> occupied(
@@ -100,24 +100,10 @@ public record OwnerCheck(Wiring wiring, PipelineConfig pipeline) {
   public Map<Namespace, String> foreignData(
       Map<Namespace, UUID> listed, Optional<Checkpoint> stored) {
     CopyState progress = stored.map(Checkpoint::copy).orElse(CopyState.NONE);
-    Set<Namespace> recorded = new HashSet<>(progress.collections().keySet());
-    recorded.removeIf(it -> OccupiedTables.isUnlisted(it, progress));
+    Set<Namespace> begun = OccupiedTables.begunIn(progress);
     Map<Namespace, String> found =
-        new HashMap<>(pipeline.target().foreignRows(pipeline.name(), listed.keySet(), recorded));
-    withView(
-            (store, tables) -> {
-              Owners owners = Owners.read(store, stored);
-              Set<Namespace> ofOthers = new HashSet<>(listed.keySet());
-              ofOthers.removeIf(it -> owners.othersOf(it).isEmpty());
-              if (stored.isEmpty()) {
-                ofOthers.addAll(ofOtherSettings(store, owners, listed));
-              }
-              Map<Namespace, FilledTable> filled = occupied(listed, progress, owners, tables);
-              if (!ofOthers.isEmpty()) {
-                filled.putAll(tables.filledTables(ofOthers, /* includesRecorded= */ true));
-              }
-              return filled;
-            })
+        new HashMap<>(pipeline.target().foreignRows(pipeline.name(), listed.keySet(), begun));
+    withView((store, tables) -> filledByOthers(store, tables, listed, stored))
         .orElse(Map.of())
         .forEach((name, it) -> {
           if (it instanceof FilledTable.Rows rows) {
@@ -126,6 +112,25 @@ public record OwnerCheck(Wiring wiring, PipelineConfig pipeline) {
         });
     found.keySet().removeIf(it -> OccupiedTables.hasConsent(progress.collections().get(it)));
     return found;
+  }
+
+  private Map<Namespace, FilledTable> filledByOthers(
+      OwnerStore store,
+      FilledTables tables,
+      Map<Namespace, UUID> listed,
+      Optional<Checkpoint> stored) {
+    Owners owners = Owners.read(store, stored);
+    Set<Namespace> ofOthers = new HashSet<>(listed.keySet());
+    ofOthers.removeIf(it -> owners.othersOf(it).isEmpty());
+    if (stored.isEmpty()) {
+      ofOthers.addAll(ofOtherSettings(store, owners, listed));
+    }
+    CopyState progress = stored.map(Checkpoint::copy).orElse(CopyState.NONE);
+    Map<Namespace, FilledTable> filled = occupied(listed, progress, owners, tables);
+    if (!ofOthers.isEmpty()) {
+      filled.putAll(tables.filledTables(ofOthers, /* includesRecorded= */ true));
+    }
+    return filled;
   }
 
   /**
@@ -242,7 +247,7 @@ public record OwnerCheck(Wiring wiring, PipelineConfig pipeline) {
     }
   }
 
-  private List<Finding> findings(
+  private List<Finding> ofOtherPipelines(
       OwnerStore store, Owners owners, CopyState progress, Map<Namespace, UUID> listed) {
     Map<Namespace, UUID> contested = new TreeMap<>(listed);
     contested.keySet().removeIf(it -> owners.othersOf(it).isEmpty());

@@ -36,10 +36,16 @@ public final class OccupiedTables {
   /** The collections that were suspended at the start, and so lack changes already. */
   private final Set<Namespace> suspended;
 
-  /** The collections whose tables the target had before the pipeline's first start. */
+  /**
+   * The collections that the pipeline has not replicated, although the target had rows of them at
+   * its first start. Another writer may have put these rows there.
+   */
   private final Set<Namespace> found;
 
-  /** The collections for whose next snapshot the checkpoint has stored {@code --overwrite}. */
+  /**
+   * The collections for which the user has given {@code --overwrite}, at this start or an earlier
+   * one. The checkpoint keeps that consent until their snapshot has ended.
+   */
   private final Set<Namespace> consented;
 
   private final Map<Namespace, FilledTable> occupied = new HashMap<>();
@@ -119,7 +125,16 @@ public final class OccupiedTables {
   /** Whether the pipeline's progress has no sign that it has written the collection's table. */
   public static boolean isUnlisted(Namespace name, CopyState progress) {
     CollectionCopy it = progress.collections().get(name);
-    return it == null || it.isFound() || it.status() == CollectionCopy.Status.NOT_COPYABLE;
+    return it == null || !hasBegun(it);
+  }
+
+  /** The collections whose tables the pipeline has begun to write. */
+  public static Set<Namespace> begunIn(CopyState progress) {
+    return namesIn(progress, OccupiedTables::hasBegun);
+  }
+
+  private static boolean hasBegun(CollectionCopy progress) {
+    return !progress.isFound() && progress.status() != CollectionCopy.Status.NOT_COPYABLE;
   }
 
   /** Returns the source's collections whose tables {@code --overwrite} takes, and warns of it. */
@@ -179,7 +194,10 @@ public final class OccupiedTables {
     }
   }
 
-  /** Returns the requests whose tables are not occupied. */
+  /**
+   * Checks the requested tables, and leaves out those with another program's rows, so that the
+   * pipeline claims none of them.
+   */
   Map<Namespace, Ownership.Request> without(Map<Namespace, Ownership.Request> requests) {
     Map<Namespace, Ownership.Request> rest = new HashMap<>(requests);
     rest.keySet().removeIf(occupied::containsKey);
@@ -227,7 +245,10 @@ public final class OccupiedTables {
     newsByCode.forEach(ownership::warn);
   }
 
-  /** The consent covers no collection that the source did not have when it was given. */
+  /**
+   * Whether {@code --overwrite} covers the table. The source must have the collection, because
+   * otherwise its snapshot would only delete the other program's rows.
+   */
   private boolean hasConsent(Namespace name) {
     return consented.contains(name)
         && ownership.collections().map(it -> it.containsKey(name)).orElse(true);

@@ -212,11 +212,6 @@ public final class SchemaTypes implements DeclaredTypes {
   }
 
   @Override
-  public boolean readsDatabase(String name) {
-    return source.scope().includesDatabase(name);
-  }
-
-  @Override
   public boolean replicates(Namespace namespace, CopyState.Edits edits) {
     return source.scope().edited(edits).includes(namespace);
   }

@@ -18,7 +18,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Finds the tables of a storage that have rows. */
+/**
+ * Tells the engine which collections already have rows in a {@code TableStorage}, so that a
+ * pipeline does not write over another program's data without {@code --overwrite}.
+ */
 @Unlisted
 public record ExistingRows(StorageCalls calls, TableEntries entries) implements FilledTables {
 

@@ -97,11 +97,6 @@ public final class TrialSamples implements DeclaredTypes {
   }
 
   @Override
-  public boolean readsDatabase(String name) {
-    return source.readsDatabase(name);
-  }
-
-  @Override
   public boolean replicates(Namespace namespace, CopyState.Edits edits) {
     return source.replicates(namespace, edits);
   }

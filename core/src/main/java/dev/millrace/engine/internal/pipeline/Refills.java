@@ -122,13 +122,7 @@ final class Refills {
               all.add(name);
             }
           });
-      for (Namespace name : all) {
-        CollectionCopy next = overwritten(copy, name);
-        if (next.isPending()) {
-          // Claiming the table lets the snapshot replace rows that the pipeline did not write.
-          changed.put(name, next.claimingTable());
-        }
-      }
+      changed.putAll(claimingSnapshots(copy, all));
     }
     // Foreign tables have rows of another writer, and outdated tables were written with other
     // settings. Request the removal of their old rows, even if the settings normally keep rows.
@@ -146,14 +140,20 @@ final class Refills {
    * kept rows in place.
    */
   static CopyState replacing(CopyState copy, Set<Namespace> taken) {
+    return copy.updating(claimingSnapshots(copy, taken));
+  }
+
+  /** Claiming the table lets a snapshot replace rows that the pipeline did not write. */
+  private static Map<Namespace, CollectionCopy> claimingSnapshots(
+      CopyState copy, Set<Namespace> names) {
     Map<Namespace, CollectionCopy> changed = new HashMap<>();
-    for (Namespace name : taken) {
+    for (Namespace name : names) {
       CollectionCopy next = overwritten(copy, name);
       if (next.isPending()) {
         changed.put(name, next.claimingTable());
       }
     }
-    return copy.updating(changed);
+    return changed;
   }
 
   /**

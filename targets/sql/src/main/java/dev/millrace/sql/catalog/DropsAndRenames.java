@@ -279,19 +279,15 @@ public final class DropsAndRenames {
       if (isReferenced) {
         // A row that stays may refer to a stale row of this table until the copy has updated it.
         afterCopy = () -> deleteMissing(step, oneByOne);
-      } else if (values.areNeeded(fieldsOf(name))) {
-        values.save(fieldsOf(name));
+      } else if (values.areNeeded(definitions.fieldsOf(name))) {
+        values.save(definitions.fieldsOf(name));
         tables.rows(name, definitions.columns(name)).delete(to, step.version(), oneByOne);
-        afterCopy = () -> values.restore(fieldsOf(name));
+        afterCopy = () -> values.restore(definitions.fieldsOf(name));
       } else {
         deleteMissing(step, oneByOne);
       }
     }
     transferCollection(step.from(), to, step.version(), oneByOne, afterCopy);
-  }
-
-  private List<FieldColumn> fieldsOf(String table) throws SQLException {
-    return typed.isPresent() ? typed.get().columns(table) : List.of();
   }
 
   /** Deletes the rows of the replaced collection whose ids the renamed one lacks. */

@@ -118,7 +118,12 @@ final class TableDefinitions {
   /** See {@link UserValues#existIn}. False if the table does not exist. */
   boolean hasUserValues(String name) throws SQLException {
     return dialect.metadata().exists(connection, name)
-        && UserValues.existIn(dialect, connection, name, fieldColumns(name).orElse(List.of()));
+        && UserValues.existIn(dialect, connection, name, fieldsOf(name));
+  }
+
+  /** The columns that store fields; none if the pipeline stores only whole documents. */
+  List<FieldColumn> fieldsOf(String name) throws SQLException {
+    return fieldColumns(name).orElse(List.of());
   }
 
   private Collection<String> ownColumns(String name) throws SQLException {

@@ -129,7 +129,7 @@ public final class TableInventory {
       return Optional.of(new FilledTable.Unsuitable());
     }
     Author author = names.kindOf(table).isPresent() ? Author.MILLRACE : Author.UNKNOWN;
-    return hasRows(table)
+    return TableRows.hasRowWhere(connection, dialect.quoted(table), TableRows.ALL)
         ? Optional.of(new FilledTable.Rows("table " + table, author))
         : Optional.empty();
   }

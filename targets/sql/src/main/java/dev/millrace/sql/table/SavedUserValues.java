@@ -24,9 +24,7 @@ public record SavedUserValues(Dialect dialect, Connection connection, String tab
    * @param fields the columns that store fields
    */
   private List<ColumnDefinition> userColumns(List<FieldColumn> fields) throws SQLException {
-    return dialect.metadata().columnDefinitions(connection, table).values().stream()
-        .filter(it -> it.isWritable() || it.isIdentity())
-        .filter(it -> !DeclaredTables.isMillraces(dialect, it.name()))
+    return UserValues.possibleColumns(dialect, connection, table).stream()
         .filter(it -> fields.stream().noneMatch(field -> field.name().equals(it.name())))
         .toList();
   }

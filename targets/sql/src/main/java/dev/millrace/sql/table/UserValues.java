@@ -43,18 +43,26 @@ public final class UserValues {
   public static boolean existIn(
       Dialect dialect, Connection connection, String table, List<FieldColumn> fields)
       throws SQLException {
-    for (ColumnDefinition column :
-        dialect.metadata().columnDefinitions(connection, table).values()) {
+    for (ColumnDefinition column : possibleColumns(dialect, connection, table)) {
       boolean storesField = fields.stream().anyMatch(it -> it.name().equals(column.name()));
-      if ((column.isWritable() || column.isIdentity())
-          && !DeclaredTables.isMillraces(dialect, column.name())
-          && (!storesField || column.hasComputedDefault())
+      if ((!storesField || column.hasComputedDefault())
           && new KeyRanges(connection, dialect, table)
               .hasRowWhere(DeclaredTables.hasValueSql(dialect, column))) {
         return true;
       }
     }
     return false;
+  }
+
+  /**
+   * The columns that can have a user's values: not Millrace's own, and not computed from others.
+   */
+  static List<ColumnDefinition> possibleColumns(
+      Dialect dialect, Connection connection, String table) throws SQLException {
+    return dialect.metadata().columnDefinitions(connection, table).values().stream()
+        .filter(it -> it.isWritable() || it.isIdentity())
+        .filter(it -> !DeclaredTables.isMillraces(dialect, it.name()))
+        .toList();
   }
 
   /** Reads the columns that store no field. */

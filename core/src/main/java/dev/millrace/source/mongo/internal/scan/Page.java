@@ -52,7 +52,10 @@ final class Page {
     }
   }
 
-  /** Returns whether this further document has the last {@code _id}, and records that id if so. */
+  /**
+   * Two shards can each have a document with the same {@code _id}. Returns whether this row repeats
+   * the id of the page's last row, and if so adds the id to the page's shared ids.
+   */
   boolean noteIfShared(Row row) {
     boolean isShared = !rows.isEmpty() && haveSameId(rows.getLast(), row);
     if (isShared) {

@@ -70,11 +70,6 @@ public record ViewTypes(DeclaredTypes settings, Supplier<ViewSnapshots> reader)
   }
 
   @Override
-  public boolean readsDatabase(String name) {
-    return settings.readsDatabase(name);
-  }
-
-  @Override
   public boolean replicates(Namespace view, CopyState.Edits edits) {
     return settings.replicates(view, edits);
   }

@@ -68,7 +68,10 @@ public final class RecordOwners {
         && !HeaderMaker.writer(record.headers()).equals(config.stateTopic());
   }
 
-  /** Describes who has written the record; empty if a snapshot or a drop may remove it. */
+  /**
+   * Names the other program or pipeline that has written the record, for a warning. A snapshot or a
+   * drop writes a tombstone for the record's key only if the result is empty.
+   */
   public Optional<String> otherWriterOf(Namespace collection, ConsumerRecord<?, ?> record) {
     boolean isOfProgram =
         record.value() != null

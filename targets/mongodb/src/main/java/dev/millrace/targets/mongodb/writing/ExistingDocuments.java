@@ -47,8 +47,7 @@ public record ExistingDocuments(
     }
     if (!includesRecorded && !filled.isEmpty()) {
       // Without a claim, a listed collection is an application's after a cut-over, or the mapping
-      // of
-      // names has changed. With one, even a collection that the user has replaced is Millrace's.
+      // of names has changed. With one, even a collection that the user has replaced is Millrace's.
       Map<BsonBinary, Namespace> listed = written.ofAllPipelines();
       Owners claims = Owners.read(owners);
       filled
