@@ -158,6 +158,28 @@ abstract class OwnerCases {
   }
 
   @Test
+  void aNewCollectionWaitsForThePipelineThatMasksItWhileThatIsDown() throws IOException {
+    insert(production, "users", 0, 1);
+    Neighbour main =
+        ofProduction("main", ", exclude: [metrics], private: {mask: [n]}")
+            .start()
+            .awaitConsistent();
+    Neighbour trial = ofProduction("trial", "").start();
+    trial.awaitSuspended("users");
+    main.close();
+
+    insert(production, "signups", 0, 2);
+    assertThat(trial.awaitSuspended("signups")).contains("pipeline main", "private fields");
+    // A start looks at each waiting table again.
+    insert(production, "metrics", 0, 3);
+    trial.start().awaitRows("metrics", 3).awaitSnapshots();
+
+    assertThat(trial.awaitSuspended("signups")).contains("pipeline main", "private fields");
+    assertThat(trial.keys("signups")).isEmpty();
+    main.start().awaitRows("signups", 2);
+  }
+
+  @Test
   void aLateRenameLeavesTheTableOfTheNewNameToItsOwner() throws IOException {
     insert(production, "products", 0, 2);
     insert(production, "upload", 0, 4);

@@ -14,9 +14,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides who gets a table that has no owner. A running pipeline that includes the collection and
- * hides some of its fields goes before one that would show them. Without this rule, the faster of
- * the two would decide whether the values of a new collection are readable.
+ * Decides who gets a table that has no owner. A pipeline that includes the collection and hides
+ * some of its fields goes before one that would show them, even while it is down. Without this
+ * rule, the faster of the two would decide whether the values of a new collection are readable.
  */
 public final class FirstClaim {
   private final OwnerStore store;
@@ -48,7 +48,7 @@ public final class FirstClaim {
     }
     return owners.neighbours().stream()
         .filter(it -> wouldWrite(it, name) && hidesMore(it, name))
-        .filter(it -> isRunning(it) && succession.isSameSource(it))
+        .filter(it -> isPresent(it) && succession.isSameSource(it))
         .max(
             Comparator.comparingInt((Writer it) -> hiddenFieldsOf(it, name))
                 .thenComparing(Writer::pipeline));
@@ -84,11 +84,13 @@ public final class FirstClaim {
   }
 
   /**
-   * A pipeline that was killed on another machine looks as if it ran. Once its tables were taken
-   * with {@code --overwrite}, it must not keep the new ones from its successor for ever.
+   * A pipeline that was killed on another machine looks as if it ran, and one that is down is
+   * expected back. But once its tables were dropped or taken, it must not keep the new ones from
+   * its successor for ever.
    */
-  private boolean isRunning(Writer other) {
-    return succession.runs(other).orElseGet(() -> owners.hasTables(other));
+  private boolean isPresent(Writer other) {
+    return succession.runs(other).orElseGet(() -> !owners.followedBy(other).isEmpty())
+        || succession.ownsTable(other);
   }
 
   private static int hiddenFieldsOf(Writer other, Namespace name) {

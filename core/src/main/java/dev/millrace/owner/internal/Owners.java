@@ -269,10 +269,12 @@ public final class Owners {
     return writer(store.pipeline());
   }
 
-  /** Whether another pipeline has a table whose collection it still includes. */
-  boolean hasTables(Writer other) {
+  /** The collections that another pipeline has claimed, and still includes. */
+  List<Namespace> followedBy(Writer other) {
     return claims.values().stream()
-        .anyMatch(it -> it.includes(other.pipeline()) && it.state() != Claim.State.LEFT);
+        .filter(it -> it.includes(other.pipeline()) && it.state() != Claim.State.LEFT)
+        .map(Claim::collection)
+        .toList();
   }
 
   /** Whether another pipeline with private fields can have the {@link FirstClaim} on a table. */

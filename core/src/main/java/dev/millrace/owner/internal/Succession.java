@@ -31,6 +31,7 @@ public final class Succession {
   private final Map<String, Optional<Boolean>> runs = new HashMap<>();
 
   private final Map<String, Optional<Checkpoint>> checkpoints = new HashMap<>();
+  private final Map<String, Boolean> ownsTable = new HashMap<>();
 
   public Succession(OwnerStore store, Owners owners, OwnSource source) {
     this.store = store;
@@ -98,11 +99,20 @@ public final class Succession {
       if (isIncluded && assumed == null && runs(owner).orElse(true)) {
         return Optional.of(difference.orElse(Obstacle.RUNNING));
       }
-      if (difference.isPresent() && store.hasTable(collection)) {
+      // An owner with private fields also keeps a table that it has yet to create: see FirstClaim.
+      if (difference.isPresent()
+          && (store.hasTable(collection)
+              || (isIncluded && difference.get() == Obstacle.PRIVATE_FIELDS && ownsTable(owner)))) {
         return difference;
       }
     }
     return Optional.empty();
+  }
+
+  /** Whether the other pipeline owns a table that exists, so that it can be expected back. */
+  boolean ownsTable(Writer other) {
+    return ownsTable.computeIfAbsent(
+        other.pipeline(), any -> owners.followedBy(other).stream().anyMatch(store::hasTable));
   }
 
   /** Whether this pipeline would give the collection's table the same rows as the other did. */
