@@ -101,6 +101,7 @@ class ArchitectureTest {
               "dev.millrace.checkpoint.internal.stop",
               "dev.millrace.owner.internal",
               "dev.millrace.source.internal.exact",
+              "dev.millrace.source.internal.holds",
               "dev.millrace.source.internal.oplog",
               "dev.millrace.source.internal.paging",
               "dev.millrace.source.internal.rounds",

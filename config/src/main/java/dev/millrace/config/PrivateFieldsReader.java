@@ -81,8 +81,14 @@ final class PrivateFieldsReader {
           KEY,
           IgnoredSetting.because("no field is hashed", "Name the fields in `hash`, or remove it"));
     }
+    List<String> asWritten =
+        section.list(
+            "as_written",
+            false,
+            text -> Optional.of(text).filter(it -> !it.isEmpty()),
+            "names of fields or collections");
     section.finish();
-    return new PrivateFields(fields, hashes ? key.orElse("") : "");
+    return new PrivateFields(fields, hashes ? key.orElse("") : "", asWritten);
   }
 
   private void read(Section at, String collections) {

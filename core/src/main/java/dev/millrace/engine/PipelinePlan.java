@@ -10,6 +10,7 @@ import dev.millrace.model.Operation;
 import dev.millrace.sink.Sink;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
+import dev.millrace.source.internal.holds.Holds;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -28,6 +29,7 @@ import java.util.function.Supplier;
  * @param settings the settings whose change does not affect data that is already written.
  *     Checkpoints store them, so that a start can warn of a change
  * @param gather the longest pause between two reads of a steady stream; zero for none
+ * @param holds the collections that must not be delivered; not part of the public API
  */
 @Unlisted
 public record PipelinePlan(
@@ -44,7 +46,8 @@ public record PipelinePlan(
     CopyPlan copy,
     MemoryShare memory,
     List<LastingSetting> settings,
-    Duration gather) {
+    Duration gather,
+    Holds holds) {
   /** Creates the plan of a pipeline that reads each change at once. */
   public PipelinePlan(
       String name,
@@ -74,7 +77,8 @@ public record PipelinePlan(
         copy,
         memory,
         settings,
-        Duration.ZERO);
+        Duration.ZERO,
+        Holds.NONE);
   }
 
   /** Creates the plan of a pipeline whose checkpoints record no settings. */
@@ -151,7 +155,8 @@ public record PipelinePlan(
         copy,
         memory,
         lasting,
-        gather);
+        gather,
+        holds);
   }
 
   /** Returns a copy that reads a steady stream in rounds, with at most this pause between them. */
@@ -170,7 +175,29 @@ public record PipelinePlan(
         copy,
         memory,
         settings,
-        pause);
+        pause,
+        holds);
+  }
+
+  /** Returns a copy that delivers no document of a collection that is held back. */
+  @Internal
+  public PipelinePlan holding(Holds collections) {
+    return new PipelinePlan(
+        name,
+        source,
+        sink,
+        store,
+        startFrom,
+        operations,
+        readAheadBytes,
+        transactionBytes,
+        saveEvery,
+        stopWithin,
+        copy,
+        memory,
+        settings,
+        gather,
+        collections);
   }
 
   /** Returns a copy whose buffers are limited by this share of the memory budget. */
@@ -200,6 +227,7 @@ public record PipelinePlan(
         copy,
         share,
         settings,
-        gather);
+        gather,
+        holds);
   }
 }

@@ -7,6 +7,7 @@ package dev.millrace.internal;
 public enum Blockage {
   UNREADABLE("collections that Millrace may not read"),
   HELD("collections whose changed filter matches no document"),
+  PRIVATE("collections that would show private values"),
   REPLACED("collections that are replaced too often");
 
   private final String heading;
@@ -18,6 +19,7 @@ public enum Blockage {
   public static Blockage of(String encodedReason) {
     return switch (Reason.decode(encodedReason).kind()) {
       case FILTER_HELD -> HELD;
+      case PRIVATE_HELD -> PRIVATE;
       case REPLACED -> REPLACED;
       default -> UNREADABLE;
     };

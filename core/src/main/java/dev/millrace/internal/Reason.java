@@ -23,6 +23,9 @@ public record Reason(Kind kind, String text) {
     SWEEP_REFUSED("MR-SWEEP-REFUSED: "),
     /** A changed filter matches no document, and would empty the table. */
     FILTER_HELD("MR-FILTER-HELD: "),
+    /** The documents would show values that the settings seem meant to hide. */
+    PRIVATE_HELD("MR-PRIVATE-HELD: "),
+
     /** The collection is replaced more often than a snapshot can read it. */
     REPLACED("it is replaced, "),
     /** A view that the user has not asked for. Earlier releases have stored the second tag. */

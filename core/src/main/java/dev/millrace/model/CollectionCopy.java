@@ -62,7 +62,8 @@ public record CollectionCopy(
     PENDING,
     /**
      * As {@link #PENDING}, but the snapshot is blocked: MongoDB denies the read, a changed filter
-     * matches no document, or the collection is replaced too often. The reason tells which.
+     * matches no document, it would show private values, or the collection is replaced too often.
+     * The reason tells which.
      */
     UNREADABLE,
     /** The snapshot is complete, or the collection never needed one. */

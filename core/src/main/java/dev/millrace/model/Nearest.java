@@ -38,7 +38,7 @@ public final class Nearest {
   /**
    * The edit distance: letters to insert, delete or replace. Swapping two neighbours counts as one.
    */
-  private static int distance(String a, String b) {
+  public static int distance(String a, String b) {
     int[][] d = new int[a.length() + 1][b.length() + 1];
     for (int i = 0; i <= a.length(); i++) {
       for (int j = 0; j <= b.length(); j++) {

@@ -142,6 +142,13 @@ public interface CopySource extends AutoCloseable {
       return copyable;
     }
 
+    /** Returns the UUIDs of the collections that a snapshot can read. */
+    public Map<Namespace, UUID> uuids() {
+      Map<Namespace, UUID> uuids = new TreeMap<>();
+      copyable().forEach((name, it) -> uuids.put(name, it.uuid()));
+      return uuids;
+    }
+
     /**
      * Whether a scan has written the rows of this name, and it is a view or a time series that this
      * listing leaves out. It still exists, so its rows stay.

@@ -13,9 +13,11 @@ import java.util.regex.Pattern;
  *
  * @param fields the rules, of which no two may {@linkplain Field#overlaps overlap}
  * @param hashKey the secret key of the hashes; never logged
+ * @param asWritten the fields and collections whose rules the user means as they are written, so
+ *     that Millrace holds nothing back for them
  */
 @Unlisted
-public record PrivateFields(List<Field> fields, String hashKey) {
+public record PrivateFields(List<Field> fields, String hashKey, List<String> asWritten) {
   public static final PrivateFields NONE = new PrivateFields(List.of(), "");
 
   /** Stands for all fields of a document, or all elements of an array, at the end of a path. */
@@ -28,8 +30,13 @@ public record PrivateFields(List<Field> fields, String hashKey) {
   private static final Pattern TABLE_OF_TEMPORARY =
       Pattern.compile("(?i)(?<!\\p{Alnum})(?:" + TEMPORARY.pattern() + ")");
 
+  public PrivateFields(List<Field> fields, String hashKey) {
+    this(fields, hashKey, List.of());
+  }
+
   public PrivateFields {
     fields = List.copyOf(fields);
+    asWritten = List.copyOf(asWritten);
     for (int i = 0; i < fields.size(); i++) {
       for (Field other : fields.subList(i + 1, fields.size())) {
         if (fields.get(i).overlaps(other)) {
@@ -133,6 +140,11 @@ public record PrivateFields(List<Field> fields, String hashKey) {
    */
   public static boolean isTableOfTemporary(String table) {
     return TABLE_OF_TEMPORARY.matcher(table).find();
+  }
+
+  /** Whether any rule is only for some collections. */
+  public boolean dependOnNames() {
+    return fields.stream().anyMatch(it -> !it.collections().equals("*"));
   }
 
   public boolean isNone() {

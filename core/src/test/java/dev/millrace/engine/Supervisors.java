@@ -41,7 +41,8 @@ public final class Supervisors {
         plan.copy(),
         plan.memory(),
         plan.settings(),
-        plan.gather());
+        plan.gather(),
+        plan.holds());
   }
 
   /** Returns when the first attempt to start has succeeded or failed, or waits at a gate. */

@@ -12,6 +12,7 @@ import dev.millrace.config.SourceConfig;
 import dev.millrace.engine.CopyPlan;
 import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelineState;
+import dev.millrace.internal.Blockage;
 import dev.millrace.internal.Outage;
 import dev.millrace.internal.Reason;
 import dev.millrace.internal.RequestedStop;
@@ -196,7 +197,9 @@ final class PipelineHealth {
                 NEEDS_YOU,
                 (it.suspended()
                             ? "%s is suspended, and gets no changes"
-                            : "the snapshot of %s is blocked")
+                            : Blockage.of(it.reason()) == Blockage.PRIVATE
+                                ? "%s is held back, because it would show private values"
+                                : "the snapshot of %s is blocked")
                         .formatted(it.namespace())
                     + andMore(blocked.size()),
                 it.reason()));

@@ -175,6 +175,10 @@ public final class Checks {
         }
       }
       findings.addAll(wiring.checkFields(pipeline, edits));
+      wiring
+          .holds(pipeline)
+          .predict(source.stored().flatMap(Stored::checkpoint))
+          .forEach(it -> findings.add(it.finding(Level.FAULT)));
     } catch (MillraceException e) {
       findings.add(Finding.fault(e.failure()));
     }

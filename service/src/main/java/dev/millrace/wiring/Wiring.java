@@ -41,6 +41,7 @@ import dev.millrace.source.SourceOpener;
 import dev.millrace.source.Subset;
 import dev.millrace.source.internal.ScanLimiter;
 import dev.millrace.source.internal.fields.NamedField;
+import dev.millrace.source.internal.holds.Holds;
 import dev.millrace.source.mongo.EventRules;
 import dev.millrace.source.mongo.MongoPing;
 import dev.millrace.source.mongo.MongoSourceOptions;
@@ -66,6 +67,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -108,7 +110,8 @@ public final class Wiring {
             limits.stopWithin(),
             pipeline.target().mirrorsDocuments() ? pipeline.copy() : pipeline.copy().forLog())
         .gathering(pipeline.gather())
-        .storing(pipeline.recordedSettings());
+        .storing(pipeline.recordedSettings())
+        .holding(holds(pipeline));
   }
 
   /**
@@ -197,7 +200,8 @@ public final class Wiring {
 
   /**
    * Returns the operations to read from the change stream. Snapshots need all events about whole
-   * collections, even those that the target does not receive.
+   * collections, even those that the target does not receive. Private fields of single collections
+   * need the renames.
    */
   private static Set<Operation> streamedOperations(PipelineConfig pipeline) {
     Set<Operation> operations = EnumSet.copyOf(pipeline.source().operations());
@@ -207,6 +211,8 @@ public final class Wiring {
           operations.add(operation);
         }
       }
+    } else if (pipeline.source().privateFields().dependOnNames()) {
+      operations.add(Operation.RENAME);
     }
     return operations;
   }
@@ -233,6 +239,20 @@ public final class Wiring {
     return hasViews(pipeline)
         ? views(pipeline, false).checkFields(ofTarget, edits)
         : collections(pipeline).checkFields(ofTarget, edits);
+  }
+
+  /** Creates the holds for one set of settings. It asks no server. */
+  Holds holds(PipelineConfig pipeline) {
+    boolean keepsEachChange =
+        !pipeline.target().mirrorsDocuments() || lastStates(pipeline) == LastStates.OF_DELETED;
+    Predicate<Namespace> needsEveryChange =
+        name ->
+            keepsEachChange
+                || (pipeline.target() instanceof ColumnSettings it
+                    && it.tables().columns().rules().of(name).history());
+    return hasViews(pipeline)
+        ? views(pipeline, false).holds(needsEveryChange)
+        : collections(pipeline).holds(needsEveryChange);
   }
 
   static boolean hasViews(PipelineConfig pipeline) {

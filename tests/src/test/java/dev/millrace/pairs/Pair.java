@@ -57,6 +57,12 @@ record Pair(Option first, Option second) {
         default -> {}
       }
     }
+    if (has(Option.PRIVATE_FIELDS) || has(Option.PROJECTION)) {
+      // Otherwise a collection that is renamed out of its rules would be held back.
+      source.append(
+          "private",
+          source.get("private", new Document()).append("as_written", List.of("plain_*")));
+    }
     if (excludes) {
       source.append("exclude", List.of("*" + LEFT));
     }

@@ -12,6 +12,7 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Scanning;
 import dev.millrace.source.Scanning.When;
@@ -19,12 +20,15 @@ import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
 import dev.millrace.source.internal.fields.NamedField;
+import dev.millrace.source.internal.fields.SourceSamples;
 import dev.millrace.source.internal.fields.UnknownFields;
+import dev.millrace.source.internal.holds.Holds;
 import dev.millrace.source.mongo.internal.connection.MongoClients;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.source.mongo.internal.connection.RequestTimes;
 import dev.millrace.source.mongo.internal.connection.ServerFacts;
 import dev.millrace.source.mongo.internal.fields.SourceFields;
+import dev.millrace.source.mongo.internal.privacy.PrivacyHolds;
 import dev.millrace.source.mongo.internal.scan.EmptyStream;
 import dev.millrace.source.mongo.internal.scan.SameServer;
 import dev.millrace.source.mongo.internal.scan.ScanClock;
@@ -38,6 +42,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -128,11 +133,19 @@ public final class ScanningOpener implements SourceOpener, Origin.Known {
     if (fields.isEmpty()) {
       return List.of();
     }
-    return withClient(client -> {
-      UnusedRules rules =
-          new UnusedRules(client, options.edited(edits), scanning.when() == When.ALWAYS);
-      return new UnknownFields(fields, rules.fieldSamples(), System::nanoTime).findings();
-    });
+    return sampling(edits, it -> new UnknownFields(fields, it.all(), System::nanoTime).findings());
+  }
+
+  /** Creates the holds of a pipeline that reads from this source. */
+  @Internal
+  public Holds holds(Predicate<Namespace> needsEveryChange) {
+    return new PrivacyHolds(options, this::sampling, needsEveryChange, System::nanoTime);
+  }
+
+  private <T> T sampling(CopyState.Edits edits, Function<SourceSamples, T> question) {
+    boolean hasViews = scanning.when() == When.ALWAYS;
+    return withClient(client ->
+        question.apply(new UnusedRules(client, options.edited(edits), hasViews).samples()));
   }
 
   /**

@@ -110,9 +110,13 @@ public final class SourceCodes implements CodeSection {
         new Code(
             "MR-PRIVATE-RENAMED",
             Reaction.CONTINUES,
-            "A collection was renamed to a name that lacks some of its private fields. Further changes and snapshots deliver them readable.",
-            PrivateFieldRewriter.ADVICE_AFTER_RENAME
-                + " Or remove the collection from the pipeline."),
+            "A collection was renamed, and the settings hide fewer of its fields under the new name. Its rows stay as they are. Millrace holds the collection back before it would deliver such a field.",
+            PrivateFieldRewriter.ADVICE_AFTER_RENAME + " Or add the new name to `source.exclude`."),
+        new Code(
+            "MR-PRIVATE-HELD",
+            Reaction.CONTINUES,
+            "The documents of a collection would show values that seem private: a rule hides nothing but resembles a visible name, the collection was renamed, or its own projection replaces the pipeline's. The collection gets no changes, and a new snapshot afterwards. Other collections continue, but commit points wait. If no snapshot could make up for the skipped changes, the pipeline stops before the first of them.",
+            "Correct the rule as the message says, and run `millrace reload`. If the values may be readable, add the name from the message to `source.private.as_written`."),
         new Code(
             "MR-SOURCE-ELECTION",
             Reaction.RETRIES,

@@ -13,6 +13,7 @@ import dev.millrace.source.PrivateFields.Field;
 import dev.millrace.source.Subset;
 import dev.millrace.source.internal.fields.FieldSample;
 import dev.millrace.source.internal.fields.NamedField;
+import dev.millrace.source.internal.fields.SourceSamples;
 import dev.millrace.source.mongo.internal.connection.MongoRefusals;
 import dev.millrace.source.mongo.internal.fields.CollectionSample;
 import dev.millrace.source.mongo.internal.lookup.PositionCollections;
@@ -23,6 +24,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
@@ -164,7 +166,7 @@ final class UnusedRules {
       return List.of();
     }
     return ifAllowed(() -> {
-      List<Namespace> all = list(database -> !Scope.isSystemDatabase(database), Filters.empty());
+      List<Namespace> all = all();
       List<String> unused =
           patterns.stream()
               .filter(pattern -> !scope.isSecondSpelling(pattern, patterns))
@@ -208,10 +210,17 @@ final class UnusedRules {
                     || NamePattern.matches(pattern, name.toString())));
   }
 
-  /** The samples of the pipeline's collections, which read nothing until they are used. */
-  Map<Namespace, FieldSample> fieldSamples() {
-    return ifAllowed(() -> existing().stream().filter(scope::includes)).stream()
-        .collect(Collectors.toMap(it -> it, it -> new CollectionSample(reads, it)));
+  /** The samples of the pipeline's collections. */
+  SourceSamples samples() {
+    Map<Namespace, FieldSample> collections =
+        ifAllowed(() -> existing().stream().filter(scope::includes)).stream()
+            .collect(Collectors.toMap(it -> it, it -> new CollectionSample(reads, it)));
+    return new SourceSamples(collections, Map.of(), Set::of, () -> ifAllowed(() -> all().stream()));
+  }
+
+  /** The collections, views and time series, also in the databases that the pipeline leaves out. */
+  private List<Namespace> all() {
+    return list(database -> !Scope.isSystemDatabase(database), Filters.empty());
   }
 
   private static <T> List<T> ifAllowed(Supplier<Stream<T>> request) {

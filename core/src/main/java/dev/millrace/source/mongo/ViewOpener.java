@@ -21,13 +21,16 @@ import dev.millrace.source.Views;
 import dev.millrace.source.internal.fields.FieldSample;
 import dev.millrace.source.internal.fields.NamedField;
 import dev.millrace.source.internal.fields.RowSample;
+import dev.millrace.source.internal.fields.SourceSamples;
 import dev.millrace.source.internal.fields.UnknownFields;
+import dev.millrace.source.internal.holds.Holds;
 import dev.millrace.source.internal.views.ViewState;
 import dev.millrace.source.mongo.internal.connection.MongoClients;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.source.mongo.internal.connection.RequestTimes;
 import dev.millrace.source.mongo.internal.connection.ServerFacts;
 import dev.millrace.source.mongo.internal.fields.SourceFields;
+import dev.millrace.source.mongo.internal.privacy.PrivacyHolds;
 import dev.millrace.source.mongo.internal.scan.ScannedServer;
 import dev.millrace.source.mongo.internal.snapshot.MongoSnapshotSource;
 import dev.millrace.source.mongo.internal.views.ViewCheck;
@@ -48,6 +51,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -287,17 +292,39 @@ public final class ViewOpener implements SourceOpener, Origin.Known {
     if (fields.isEmpty()) {
       return List.of();
     }
+    return sampling(edits, it -> new UnknownFields(fields, it.all(), System::nanoTime).findings());
+  }
+
+  /** As {@link ScanningOpener#holds}. */
+  @Internal
+  public Holds holds(Predicate<Namespace> needsEveryChange) {
+    return new PrivacyHolds(options, this::sampling, needsEveryChange, System::nanoTime);
+  }
+
+  private <T> T sampling(CopyState.Edits edits, Function<SourceSamples, T> question) {
     // With the private rules, the rows would lack the very fields that those rules exclude.
     ViewOpener unmasked =
         new ViewOpener(
             options.edited(edits).withoutPrivateFields(), configured, false, scanning, obstacle);
     try (DeclaredTypes rows = unmasked.types()) {
       return asking(client -> {
-        MongoSourceOptions inputs = new ResolvedViews(client, request(client, edits)).ofInputs();
-        Map<Namespace, FieldSample> samples =
-            new HashMap<>(new UnusedRules(client, inputs).fieldSamples());
-        views.forEach(it -> samples.put(it, new RowSample(() -> rows.sample(it))));
-        return new UnknownFields(fields, samples, System::nanoTime).findings();
+        ResolvedViews views = new ResolvedViews(client, request(client, edits));
+        SourceSamples inputs = new UnusedRules(client, views.ofInputs()).samples();
+        Map<Namespace, FieldSample> ofViews = new HashMap<>();
+        options
+            .scope()
+            .edited(edits)
+            .named()
+            .forEach(it -> ofViews.put(it, new RowSample(() -> rows.sample(it))));
+        // A view that the file defines is not among the names in MongoDB.
+        return question.apply(
+            new SourceSamples(
+                inputs.collections(),
+                ofViews,
+                views::readersOf,
+                () ->
+                    Stream.concat(inputs.existing().get().stream(), ofViews.keySet().stream())
+                        .toList()));
       });
     }
   }

@@ -99,7 +99,9 @@ record PipelineParts(
             resources.keep(new ReplayStream(after -> openStream(plan, opened.start().at(after)))),
             durable,
             log,
-            name -> copySource != null && copySource.follows(name));
+            name -> copySource != null && copySource.follows(name),
+            plan.holds(),
+            opened.start());
     opened.source().scanEvery().ifPresent(coordinator::scanEvery);
     if (opened.source().isOfViews()) {
       coordinator.followViews();

@@ -72,6 +72,7 @@ public record PipelineStart(
       Optional<Ownership> ownership =
           target.owners().takeTables(settled, first.checkpoint().copy());
 
+      plan.holds().begin(target.stored(), first.checkpoint());
       leadershipTerm.hasStarted = true;
       logStart(plan, source.history(), target.term());
       return new PipelineStart(

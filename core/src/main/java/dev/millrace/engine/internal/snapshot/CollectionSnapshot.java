@@ -1,5 +1,6 @@
 package dev.millrace.engine.internal.snapshot;
 
+import dev.millrace.internal.Reason;
 import dev.millrace.internal.memory.MemoryShare;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
@@ -82,6 +83,17 @@ final class CollectionSnapshot {
 
   CollectionCopy copy() {
     return copy;
+  }
+
+  /** Whether {@link HeldCollections} keeps the snapshot from beginning. */
+  boolean isHeldForPrivacy() {
+    return copy.status() == CollectionCopy.Status.UNREADABLE
+        && Reason.decode(copy.reason()).is(Reason.Kind.PRIVATE_HELD);
+  }
+
+  /** Whether the snapshot must not begin, because of a changed filter or of private values. */
+  boolean isHeld() {
+    return copy.isHeldByFilter() || isHeldForPrivacy();
   }
 
   List<RangeSnapshot> ranges() {

@@ -300,7 +300,7 @@ final class Prefetch {
   private boolean mayRead(CollectionSnapshot it, Entry.Copyable listingEntry, long now) {
     Long notBefore = it.notBeforeNanos;
     if (progress.isPaused(it.namespace)
-        || it.copy().isHeldByFilter()
+        || it.isHeld()
         || !order.mayRead(it.namespace)
         || (notBefore != null && now - notBefore < 0)) {
       return false;

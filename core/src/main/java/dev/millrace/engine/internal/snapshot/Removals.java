@@ -163,7 +163,7 @@ final class Removals {
    */
   boolean allows(Change.Renewed change) {
     CollectionSnapshot it = progress.find(change.namespace());
-    if (it != null && it.copy().isHeldByFilter()) {
+    if (it != null && it.isHeld()) {
       return false;
     }
     if (change.document() != null || !keptRows.any() || (it != null && hasNoKeptRows(it.copy()))) {

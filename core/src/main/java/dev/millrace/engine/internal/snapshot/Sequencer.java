@@ -41,6 +41,7 @@ public final class Sequencer {
   private final StreamInput queue;
   private final SnapshotCoordinator coordinator;
   private final Snapshotter snapshotter;
+  private final HeldCollections held;
   private final DocumentRefreshes refreshes;
   private final SnapshotProgress progress;
   private final CommitPoints commits;
@@ -137,6 +138,7 @@ public final class Sequencer {
     this.queue = queue;
     this.coordinator = coordinator;
     this.snapshotter = coordinator.snapshotter();
+    this.held = coordinator.held();
     this.refreshes = coordinator.requests().refreshes();
     this.commits = coordinator.commits();
     this.progress = coordinator.context().progress();
@@ -187,7 +189,8 @@ public final class Sequencer {
         runIsNew = false;
         offered = nextEvent(batch.changes().next());
       } else if (current instanceof StreamRun batch && batch.viewRows().hasNext()) {
-        offered = batch.viewRows().next();
+        Change.Renewed row = batch.viewRows().next();
+        offered = held.admit(row) ? row : null;
       } else if (!beginNext()) {
         return null;
       }
@@ -196,17 +199,22 @@ public final class Sequencer {
   }
 
   private @Nullable Change nextRow(ChunkRun chunk) {
-    Change row = chunk.rows.next();
+    Change.Read row = chunk.rows.next();
     if (row == null) {
       run = null;
       snapshotter.ended(chunk.window, chunk.rows, chunk.taken);
+    } else if (!held.admit(row)) {
+      // The hold has cancelled the snapshot, and with it the rest of this chunk.
+      run = null;
+      return null;
     }
     return row;
   }
 
   private @Nullable Change nextRefreshed(RefreshRun refreshRun) {
     if (refreshRun.changes().hasNext()) {
-      return refreshRun.changes().next();
+      Change.Renewed change = refreshRun.changes().next();
+      return held.admit(change) ? change : null;
     }
     run = null;
     refreshes.emitted(refreshRun.refresh());
@@ -214,17 +222,19 @@ public final class Sequencer {
   }
 
   private @Nullable Change nextMissed(ReplayRun replayRun) {
-    Change event = replayRun.replay().next();
-    if (event == null) {
+    Change.Streamed event = replayRun.replay().next();
+    // A hold ends the gap of its collection. The next page repeats the other events of this one.
+    if (event == null || (event instanceof Change.OnDocument it && !held.admit(it))) {
       run = null;
+      return null;
     }
     return event;
   }
 
   private @Nullable Change nextEvent(Change.Streamed event) {
     lastDecodedTime = event.event().clusterTime();
-    if (event instanceof Change.OnDocument) {
-      if (!snapshotter.filters().admit(event)) {
+    if (event instanceof Change.OnDocument onDocument) {
+      if (!snapshotter.filters().admit(event) || !held.admit(onDocument)) {
         taken(event);
         return null;
       }
@@ -532,6 +542,7 @@ public final class Sequencer {
       snapshotter.emittedThrough(chunk.window, chunk.unrecorded.id());
       chunk.unrecorded = null;
     }
+    baseCheckpoint = held.withFormerNames(baseCheckpoint);
     Checkpoint reached = baseCheckpoint.at(emittedThrough).with(progress.state());
     return exactPoints == null
         ? reached

@@ -217,8 +217,8 @@ final class SnapshotCatalog {
       return;
     }
     CollectionCopy copy = it.copy();
-    if (copy.isHeldByFilter()) {
-      // FilterGuard decides when this snapshot may begin.
+    if (it.isHeld()) {
+      // FilterGuard or HeldCollections decides when this snapshot may begin.
       (copy.isPending() ? it : progress.become(name, copy.again())).markPresent(entry);
     } else if (copy.status() == Status.NOT_COPYABLE || copy.status() == Status.LEFT) {
       beginSnapshot(name, entry, true);

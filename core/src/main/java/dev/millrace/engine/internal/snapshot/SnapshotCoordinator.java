@@ -1,6 +1,7 @@
 package dev.millrace.engine.internal.snapshot;
 
 import dev.millrace.checkpoint.internal.age.Freshness;
+import dev.millrace.checkpoint.internal.scope.FormerNames;
 import dev.millrace.engine.CopyPlan;
 import dev.millrace.engine.CopyRequest;
 import dev.millrace.engine.CopyView;
@@ -11,6 +12,7 @@ import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
+import dev.millrace.source.internal.holds.Holds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +41,7 @@ public final class SnapshotCoordinator {
   private final DurableState durable;
   private final CommitPoints commits;
   private final SnapshotCatalog catalog;
+  private final HeldCollections held;
   private final Snapshotter snapshotter;
   private final OperatorRequests requests;
   private final DeadLetterRetries retries;
@@ -66,7 +69,9 @@ public final class SnapshotCoordinator {
       ReplayStream replay,
       DurableState durable,
       SnapshotLog log,
-      Predicate<Namespace> followed) {
+      Predicate<Namespace> followed,
+      Holds holds,
+      Checkpoint start) {
     this.context = context;
     this.progress = context.progress();
     this.queue = queue;
@@ -74,7 +79,8 @@ public final class SnapshotCoordinator {
     this.log = log;
     commits = new CommitPoints(context, durable);
     catalog = new SnapshotCatalog(context, commits, followed);
-    snapshotter = new Snapshotter(context, catalog, reads, log);
+    held = new HeldCollections(holds, FormerNames.in(start), context, catalog, followed);
+    snapshotter = new Snapshotter(context, catalog, held, reads, log);
     catchUp = new CatchUp(context, catalog, reads, replay);
     replaced = new ReplacedCollections(progress);
     requests = new OperatorRequests(context, catalog, snapshotter.filters(), reads, followed);
@@ -106,6 +112,10 @@ public final class SnapshotCoordinator {
 
   Snapshotter snapshotter() {
     return snapshotter;
+  }
+
+  HeldCollections held() {
+    return held;
   }
 
   CatchUp catchUp() {
@@ -172,6 +182,7 @@ public final class SnapshotCoordinator {
       throw new IllegalStateException("an announcement has not been delivered yet");
     }
     requests.advance(durable, () -> updateView(context.nanoClock().getAsLong()));
+    held.advance();
     if (!progress.isActive()) {
       return;
     }

@@ -49,6 +49,7 @@ final class Snapshotter {
   private final Prefetch prefetch;
   private final ShardPoll shardPoll;
   private final FilterGuard filters;
+  private final HeldCollections held;
   private final SnapshotLog log;
 
   private Listing listing = Listing.UNKNOWN;
@@ -72,7 +73,11 @@ final class Snapshotter {
   private record Listed(Set<String> shards, CopySource.Listing collections) {}
 
   Snapshotter(
-      SnapshotContext context, SnapshotCatalog catalog, ReadRequests reads, SnapshotLog log) {
+      SnapshotContext context,
+      SnapshotCatalog catalog,
+      HeldCollections held,
+      ReadRequests reads,
+      SnapshotLog log) {
     this.context = context;
     this.log = log;
     this.rules = context.rules();
@@ -84,6 +89,7 @@ final class Snapshotter {
     this.suspended = context.suspended();
     this.nanoClock = context.nanoClock();
     this.catalog = catalog;
+    this.held = held;
     this.reads = reads;
     this.order = new SnapshotOrder(context);
     this.filters = new FilterGuard(context, reads);
@@ -201,6 +207,7 @@ final class Snapshotter {
     }
     listing = Listing.KNOWN;
     shardPoll.listed(it.shards());
+    held.listed(it.collections());
     catalog.listed(it.collections());
     order.update(it.collections().collections().keySet());
     log.listed(it.collections());
@@ -363,6 +370,9 @@ final class Snapshotter {
 
   /** Called after each event is emitted. */
   void afterEvent(Change.Streamed change) {
+    if (!(change instanceof Change.OnDocument)) {
+      held.afterEvent(change);
+    }
     if (!progress.isActive()) {
       return;
     }

@@ -2,6 +2,7 @@ package dev.millrace.engine.internal.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.checkpoint.internal.scope.FormerNames;
 import dev.millrace.engine.Fakes;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.Change;
@@ -11,6 +12,7 @@ import dev.millrace.model.Generation;
 import dev.millrace.model.KeyRange;
 import dev.millrace.model.RawValue;
 import dev.millrace.source.CopySource.Outcome;
+import dev.millrace.source.internal.holds.Holds;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -31,6 +33,8 @@ class SnapshotterTest {
       new Snapshotter(
           context,
           fixture.catalog(),
+          new HeldCollections(
+              Holds.NONE, FormerNames.NONE, context, fixture.catalog(), any -> true),
           new ReadRequests(() -> {}, null),
           new SnapshotLog("test", "shop/*", false, any -> false, context));
 

@@ -140,6 +140,18 @@ public final class PrivateFieldRewriter {
                     it -> it.path().equals(wanted.path()) && it.treatment() == wanted.treatment()));
   }
 
+  /** Whether this part of an event, or of its update's description, has a document's values. */
+  static boolean hasFieldsOfDocument(byte[] bytes, int name, int value) {
+    return isNamed(FULL, bytes, name, value)
+        || isNamed(BEFORE, bytes, name, value)
+        || isNamed(KEY, bytes, name, value)
+        || isNamed(UPDATED, bytes, name, value);
+  }
+
+  static boolean isDescription(byte[] bytes, int name, int value) {
+    return isNamed(DESCRIPTION, bytes, name, value);
+  }
+
   private static boolean isNamed(byte[] expected, byte[] bytes, int name, int value) {
     return Arrays.equals(expected, 0, expected.length, bytes, name, value - 1);
   }
@@ -205,7 +217,7 @@ public final class PrivateFieldRewriter {
    * Returns the first position after a value. It ignores the inner length of the old binary
    * subtype, which the server does not validate.
    */
-  private static int end(byte type, byte[] bytes, int value) {
+  static int end(byte type, byte[] bytes, int value) {
     return type == BsonBytes.BINARY
         ? value + 5 + BsonBytes.readInt32(bytes, value)
         : BsonBytes.skipValue(type, bytes, value);

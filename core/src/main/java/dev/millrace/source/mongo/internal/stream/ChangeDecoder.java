@@ -1,6 +1,5 @@
 package dev.millrace.source.mongo.internal.stream;
 
-import dev.millrace.internal.log.Warning;
 import dev.millrace.json.BsonBytes;
 import dev.millrace.model.Change;
 import dev.millrace.model.Change.Created.Contents;
@@ -219,16 +218,6 @@ public final class ChangeDecoder {
     }
     if (scope.includes(from) && scope.includes(to)) {
       boolean mayMove = privateFields == null || privateFields.mayMove(from, to);
-      if (mayMove && privateFields != null && !privateFields.hidesAllOf(to, from)) {
-        Warning.of(
-                "MR-PRIVATE-RENAMED",
-                "further changes and snapshots will deliver the private fields of {collection} readable, because it was renamed to {name}, which does not have them",
-                from,
-                to)
-            .advice("{}", PrivateFieldRewriter.ADVICE_AFTER_RENAME)
-            .risk(Warning.Risk.EXPOSES)
-            .log(ChangeDecoder.class);
-      }
       if (!mayMove || !subset.of(from).fingerprint().equals(subset.of(to).fingerprint())) {
         return new Change.Dropped(f.as(Operation.DROP).event(Operation.DROP, from));
       }

@@ -38,6 +38,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 
@@ -288,6 +289,14 @@ public final class ResolvedViews {
     return ofSettings
         .withRulesOfViews(new DocumentFingerprints(others.toString(), new TreeMap<>(byView)))
         .text();
+  }
+
+  /** The views whose rows come from this collection or view. */
+  public Set<Namespace> readersOf(Namespace input) {
+    return privateDependencies.entrySet().stream()
+        .filter(it -> it.getValue().contains(input.collection()))
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toSet());
   }
 
   public PrivateFingerprints privateFingerprints() {
