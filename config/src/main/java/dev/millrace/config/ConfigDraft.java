@@ -53,6 +53,11 @@ public final class ConfigDraft {
 
   /** Sets a key to a list, unless the list is empty. */
   public void set(String key, List<String> values) {
+    set(partsOf(key), values);
+  }
+
+  /** As {@link #set(String, List)}, for a key of any depth, whose parts may contain dots. */
+  public void set(List<String> key, List<String> values) {
     if (!values.isEmpty()) {
       put(
           key,
@@ -81,6 +86,11 @@ public final class ConfigDraft {
     if (environment.put(variable, value) == null) {
       missingVariables.put(variable, key);
     }
+    setVariable(key, variable);
+  }
+
+  /** Sets a key to a reference to this environment variable. */
+  public void setVariable(String key, String variable) {
     put(key, quoted("${" + variable + "}"));
   }
 
@@ -104,9 +114,17 @@ public final class ConfigDraft {
     return new FileReader(environment).read(Path.of("the arguments"), Optional.of(text()));
   }
 
+  private static List<String> partsOf(String key) {
+    return List.of(key.split("\\.", LEVELS));
+  }
+
   private void put(String key, String yaml) {
+    put(partsOf(key), yaml);
+  }
+
+  private void put(List<String> key, String yaml) {
     Node node = pipelines.getLast();
-    for (String part : key.split("\\.", LEVELS)) {
+    for (String part : key) {
       node.value = "";
       node = node.keys.computeIfAbsent(part, any -> new Node());
     }

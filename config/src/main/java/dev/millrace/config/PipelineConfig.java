@@ -1,6 +1,7 @@
 package dev.millrace.config;
 
 import dev.millrace.checkpoint.internal.scope.FilterFingerprints;
+import dev.millrace.checkpoint.internal.scope.RecordedPrivateFields;
 import dev.millrace.engine.CopyPlan;
 import dev.millrace.model.LastingSetting;
 import dev.millrace.model.Namespace;
@@ -138,6 +139,7 @@ public record PipelineConfig(
     further.forEach(
         (key, value) -> all.add(new LastingSetting(key, value, LastingSetting.Effect.AT_ONCE, "")));
     all.addAll(FilterFingerprints.toSettings(source.subset()));
+    all.addAll(RecordedPrivateFields.toSettings(source.privateFields()));
     return all;
   }
 

@@ -1,10 +1,12 @@
 package dev.millrace.cli;
 
+import dev.millrace.cli.common.FieldArgument;
 import dev.millrace.settings.Passwords;
 import dev.millrace.settings.Values;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -18,7 +20,9 @@ final class ArgumentSecrets {
 
   static String removedFrom(String message, List<String> arguments) {
     List<String> longestFirst =
-        arguments.stream()
+        IntStream.range(0, arguments.size())
+            .filter(i -> !namesFields(i == 0 ? "" : arguments.get(i - 1), arguments.get(i)))
+            .mapToObj(arguments::get)
             .flatMap(ArgumentSecrets::spellings)
             .sorted(Comparator.comparingInt(String::length).reversed())
             .toList();
@@ -33,6 +37,12 @@ final class ArgumentSecrets {
       }
     }
     return shown;
+  }
+
+  private static boolean namesFields(String previous, String argument) {
+    String[] parts = argument.split("=", 2);
+    return FieldArgument.isValueOf(previous, argument)
+        || (parts.length == 2 && FieldArgument.isValueOf(parts[0], parts[1]));
   }
 
   /**

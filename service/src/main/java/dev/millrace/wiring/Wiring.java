@@ -37,6 +37,7 @@ import dev.millrace.source.CopySource;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.LastStates;
 import dev.millrace.source.PreImage;
+import dev.millrace.source.PrivateFields;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.Subset;
 import dev.millrace.source.internal.ScanLimiter;
@@ -302,6 +303,22 @@ public final class Wiring {
     StoredScope its = StoredScope.of(stored);
     return !its.isKnown()
         || its.describesSameDocumentsAs(new StoredScope(scope(pipeline, CopyState.Edits.NONE)));
+  }
+
+  /** The fingerprint that these private fields would have in the pipeline's scope. */
+  public String fingerprintOf(PipelineConfig pipeline, PrivateFields rules) {
+    MongoSourceOptions options = sourceOptions(pipeline);
+    return new MongoSourceOptions(
+            options.uri(),
+            options.scope(),
+            options.subset(),
+            options.operations(),
+            options.fullDocument(),
+            options.preImage(),
+            options.batchSize(),
+            rules)
+        .privateFingerprints()
+        .ofAll();
   }
 
   /** A cheaper {@link #source} that reports all operations, but looks up no documents. */

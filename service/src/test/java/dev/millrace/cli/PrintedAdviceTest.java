@@ -120,6 +120,10 @@ class PrintedAdviceTest {
             "tmp_*,it's",
             "--set",
             "schema=a $b",
+            "--mask",
+            "credentials:password,log_*:a\\,b",
+            "--omit",
+            "card.*",
             "-p",
             "mine");
     List<String> printed = allAdvice().stream().map(advice::complete).toList();
@@ -134,6 +138,9 @@ class PrintedAdviceTest {
               .containsExactly("tmp_*", "it's");
           assertThat(it.matchedOptionValue("--set", List.<String>of()))
               .containsExactly("schema=a $b");
+          assertThat(it.matchedOptionValue("--mask", List.<String>of()))
+              .containsExactly("credentials:password", "log_*:a\\,b");
+          assertThat(it.matchedOptionValue("--omit", List.<String>of())).containsExactly("card.*");
           assertThat(it.matchedOptionValue("--pipeline", "")).isEqualTo("mine");
           assertThat(it.hasMatchedOption("--file")).isFalse();
           ConfigFileOptions.of(it.commandSpec())

@@ -30,11 +30,6 @@ public final class Messages {
   public static final MessageTemplate CONTINUE_OTHER_PIPELINE =
       declare("Continue it with %s and its file", mentioned("run"));
 
-  public static final MessageTemplate MASK_FIELDS =
-      declare(
-          "To mask them, run %s, add these lines to the section source, and continue with %s and its file",
-          advised("init"), mentioned("run"));
-
   public static final MessageTemplate VERIFY_WAY_BACK =
       declare("To find them, run %s with its file", mentioned("verify"));
 

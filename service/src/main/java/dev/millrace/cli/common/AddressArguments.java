@@ -47,6 +47,12 @@ public final class AddressArguments {
             .hidden(true)
             .type(String.class)
             .description("Only for copy. Default: none."));
+    add(
+        OptionSpec.builder(FieldArgument.REVEAL)
+            .hidden(true)
+            .type(String[].class)
+            .arity("1")
+            .description("Only for copy. Default: none."));
     command.preprocessor((rest, spec, argument, info) -> {
       takeAddresses(rest);
       return false;

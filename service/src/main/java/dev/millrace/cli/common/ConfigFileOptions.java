@@ -186,7 +186,7 @@ public class ConfigFileOptions extends LogOptions {
 
   /**
    * Fails if the command has {@code SOURCE TARGET}, but the target was filled from another
-   * database, or with rules that only a file can express, such as a filter or masked fields. The
+   * database, with other private fields, or with rules that only a file can express. The
    * checkpoint's {@code scope} is a fingerprint of the database and those rules. Without the rules,
    * a command would report on the wrong documents, or store a checkpoint with the wrong scope.
    */
@@ -197,6 +197,7 @@ public class ConfigFileOptions extends LogOptions {
       try (CheckpointStore store = wiring.store(pipeline)) {
         Optional<Checkpoint> stored = store.read().flatMap(Stored::checkpoint);
         if (stored.isPresent() && !wiring.hasDocumentSettingsOf(pipeline, stored.get())) {
+          new HiddenFields(wiring, pipeline, stored.get()).requireSame();
           throw CommandFailure.usage(
               "pipeline %s has filled this target from another database, or with a filter, a projection or private fields: give its file with -f FILE, in place of the addresses"
                   .formatted(pipeline.name()));

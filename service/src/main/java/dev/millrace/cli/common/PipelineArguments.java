@@ -8,8 +8,10 @@ import dev.millrace.config.ConfigResult;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.model.NamePattern;
+import dev.millrace.model.Namespace;
 import dev.millrace.settings.Addresses;
 import dev.millrace.settings.Passwords;
+import dev.millrace.source.PrivateFields.Field;
 import dev.millrace.source.mongo.MongoUri;
 import dev.millrace.targets.Target;
 import dev.millrace.wiring.Wiring;
@@ -17,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -29,6 +32,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
@@ -80,8 +84,10 @@ public final class PipelineArguments {
       paramLabel = "NAME",
       split = ",",
       description =
-          "Leave out these collections; * matches any text. Their existing tables stay. Default: none.")
+          "Leave out these collections; * matches any text. Their existing tables stay. For fields, use --omit. Default: none.")
   private List<String> excluded = new ArrayList<>();
+
+  @Mixin private PrivateOptions privateFields = new PrivateOptions();
 
   @Option(
       names = "--scan",
@@ -201,7 +207,8 @@ public final class PipelineArguments {
           line.add(option.longestName());
         }
       } else if (!text.isEmpty() && !option.longestName().equals("--set")) {
-        line.add(option.longestName() + "=" + Passwords.hidden(text));
+        boolean namesFields = FieldArgument.isValueOf(option.longestName(), text);
+        line.add(option.longestName() + "=" + (namesFields ? text : Passwords.hidden(text)));
       }
     }
     return line.forAdvice();
@@ -216,6 +223,36 @@ public final class PipelineArguments {
     for (PipelineConfig pipeline : config.pipelines()) {
       OwnerSettings.of(new Wiring(config), pipeline).requireNoneForgotten(given);
     }
+  }
+
+  /** Whether {@code --hash} is given, and the environment lacks its key. */
+  public boolean lacksHashKey(Map<String, String> environment) {
+    return privateFields.lacksKey(environment);
+  }
+
+  /**
+   * Refuses a new private field whose path begins with the name of one of these collections.
+   *
+   * @param earlier the private fields of the last run
+   */
+  public void refuseAmbiguousFields(Set<Namespace> copied, List<Field> earlier) {
+    privateFields
+        .ambiguity(copied.stream().map(Namespace::collection).sorted().toList(), earlier)
+        .ifPresent(it -> {
+          throw CommandFailure.usage(it);
+        });
+  }
+
+  /**
+   * For a copy of views alone, returns its configuration under the name of the pipeline that copies
+   * the collections. Empty for other arguments, and if the user has chosen a name. Call it after
+   * {@link #draft}.
+   */
+  public Optional<MillraceConfig> underNameOfCollections(Map<String, String> environment) {
+    String other = nameOfCollections();
+    return name != null || !collections.isEmpty() || other.equals(chosenName())
+        ? Optional.empty()
+        : Optional.of(read(write(new ConfigDraft(environment), other, environment)));
   }
 
   private TargetChoice choice(String copied) {
@@ -284,9 +321,11 @@ public final class PipelineArguments {
     if (name != null) {
       return name;
     }
-    return defaultName != null
-        ? defaultName
-        : pipelineName(database() + choice(database()).address().nameSuffix());
+    return defaultName != null ? defaultName : nameOfCollections();
+  }
+
+  private String nameOfCollections() {
+    return pipelineName(database() + choice(database()).address().nameSuffix());
   }
 
   private ViewPipelineNames viewNames(Map<String, String> environment) {
@@ -300,6 +339,8 @@ public final class PipelineArguments {
     PipelineArguments ofCollections = withoutSelection();
     ofCollections.collections = collections;
     ofCollections.excluded.addAll(excluded);
+    // The views get all rules, because only the database knows which collections they read.
+    ofCollections.privateFields = privateFields.only(this::concernsCollections);
     Target configured = read(ofCollections.draft(environment)).pipelines().getFirst().target();
     // Otherwise this pipeline would report the views as skipped, or compete for their tables.
     ofCollections.excluded.addAll(viewsAmongCollections());
@@ -317,10 +358,20 @@ public final class PipelineArguments {
     return List.of(ofCollections, ofViews);
   }
 
+  /** Whether a name or pattern can mean a collection in {@code --collections}. */
+  private boolean concernsCollections(String pattern) {
+    Optional<String> copied = Optional.of(database());
+    List<String> meanings = CollectionNames.withAndWithoutDatabase(List.of(pattern), copied);
+    return Collections.disjoint(meanings, stripped(views))
+        && CollectionNames.withAndWithoutDatabase(stripped(collections), copied).stream()
+            .anyMatch(it -> meanings.stream().anyMatch(each -> NamePattern.meet(it, each)));
+  }
+
   private PipelineArguments withoutSelection() {
     PipelineArguments part = new PipelineArguments();
     part.setAddresses(source, target);
     part.database = database;
+    part.privateFields = privateFields;
     part.scan = scan;
     part.scanEvery = scanEvery;
     part.settings = settings;
@@ -365,6 +416,7 @@ public final class PipelineArguments {
     if (scanEvery != null) {
       draft.set("source.scan_every", scanEvery);
     }
+    privateFields.writeTo(draft, environment);
     choice.writeTo(draft);
     Target configured = read(draft).pipelines().getLast().target();
     String file = "%s-%s-%s.db".formatted(pipeline, choice.type().name(), hash(choice.identity()));
@@ -414,11 +466,12 @@ public final class PipelineArguments {
           "invalid YAML",
           "matching brackets and quotes, and each key once, as in 'collections.orders={exclude: [notes]}'");
     }
+    String key = problem.key().replaceFirst("^pipelines\\[\\d]\\.", "");
+    if (key.startsWith("source.private.")) {
+      return PrivateOptions.asArgument(key, problem);
+    }
     String argument =
-        problem
-            .key()
-            .replaceFirst("^pipelines\\[\\d]\\.", "")
-            .replaceFirst("^name$", "--pipeline")
+        key.replaceFirst("^name$", "--pipeline")
             .replaceFirst("^source\\.uri", "SOURCE")
             .replaceFirst("^source\\.scan_every", "--scan-every")
             .replaceFirst("^source\\.", "--")

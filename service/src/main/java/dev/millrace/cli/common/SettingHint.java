@@ -52,6 +52,9 @@ final class SettingHint {
     if (settings.contains("sink.collections")) {
       return "Without a file, add --set 'collections.NAME={KEY: VALUE}' in every run.";
     }
+    if (settings.getFirst().startsWith("source.private")) {
+      return "Without a file, private fields are in --mask, --hash and --omit.";
+    }
     Matcher setting = OF_TARGET.matcher(settings.getFirst());
     if (!setting.matches()) {
       return "For `%s`, write a configuration file with `millrace init`."

@@ -1,11 +1,14 @@
 package dev.millrace.cli.copy;
 
 import dev.millrace.checkpoint.CheckpointStore.Stored;
+import dev.millrace.checkpoint.internal.scope.RecordedPrivateFields;
 import dev.millrace.checkpoint.internal.scope.RestoredSource;
 import dev.millrace.checkpoint.internal.scope.StoredScope;
 import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.common.HiddenFields;
 import dev.millrace.cli.common.PipelineOwners;
+import dev.millrace.cli.common.PrivateOptions;
 import dev.millrace.config.CollectionNames;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
@@ -23,6 +26,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.owner.internal.OwnSource;
 import dev.millrace.owner.internal.OwnerMessages;
 import dev.millrace.sink.internal.KeptRows;
+import dev.millrace.source.PrivateFields.Field;
 import dev.millrace.source.mongo.ViewOpener;
 import dev.millrace.table.DeclaredTypes;
 import dev.millrace.targets.ColumnTarget;
@@ -77,17 +81,30 @@ final class CopyCheck {
   private final MillraceConfig config;
   private final PipelineConfig pipeline;
   private final Wiring wiring;
+  private final List<Field> revealed;
 
   /**
    * The result of a check that allows the copy to begin.
    *
    * @param before the snapshot progress of earlier runs
+   * @param hiddenBefore the private fields of the last run
+   * @param collections the collections or views to copy
    * @param foreign the collections whose tables have rows of another writer
    * @param scans whether the pipeline reads all documents instead of following a change stream
    */
-  record Passed(CopyState before, Set<Namespace> foreign, List<Remark> warnings, boolean scans) {}
+  record Passed(
+      CopyState before,
+      List<Field> hiddenBefore,
+      Set<Namespace> collections,
+      Set<Namespace> foreign,
+      List<Remark> warnings,
+      boolean scans) {}
 
-  CopyCheck(MillraceConfig config) {
+  /**
+   * @param revealed the private fields of the last run that the user gives up
+   */
+  CopyCheck(MillraceConfig config, List<Field> revealed) {
+    this.revealed = revealed;
     this.config = config;
     this.pipeline = config.pipelines().getFirst();
     this.wiring = new Wiring(config);
@@ -191,8 +208,11 @@ final class CopyCheck {
     List<Finding> findings = new ArrayList<>(config.warnings());
     findings.addAll(source.findings());
     secretFields(source).ifPresent(findings::add);
+    findings.addAll(FieldsWithoutColumns.warnings(pipeline, collections));
     return new Passed(
         before,
+        checkpoint.map(RecordedPrivateFields::in).orElse(List.of()),
+        collections,
         foreign.keySet(),
         Stream.of(
                 // These findings explain how each view is kept current.
@@ -225,7 +245,7 @@ final class CopyCheck {
    * from collections whose names suggest user accounts.
    */
   private Optional<Finding> secretFields(Checks.SourceCheck source) {
-    SecretFields secrets = new SecretFields();
+    SecretFields secrets = new SecretFields(pipeline.source().privateFields().fields());
     source.sample().documents().forEach(it -> secrets.add(it.namespace(), it.document()));
     try (DeclaredTypes samples = wiring.schemaTypes(pipeline)) {
       source.sample().documents().stream()
@@ -273,14 +293,31 @@ final class CopyCheck {
 
   /**
    * Refuses to continue a pipeline that had another database or other rules for documents. For
-   * example, a copy without its masking rules would replace masked values with the real ones.
+   * example, a copy without its masking rules would replace masked values with the real ones. Only
+   * hiding more is allowed, and {@code --overwrite} does not change that: users add it for repairs.
    */
   private void refuseOtherDocuments(Checkpoint stored) {
-    if (!wiring.hasDocumentSettingsOf(pipeline, stored)) {
+    if (wiring.hasDocumentSettingsOf(pipeline, stored)) {
+      return;
+    }
+    HiddenFields hidden = new HiddenFields(wiring, pipeline, stored, revealed);
+    if (!hidden.fitOptions()) {
       throw refusal(
           CopyCodes.OCCUPIED,
           "pipeline %s has filled this target from another database, or with a filter, a projection or private fields. %s, or add --pipeline with a new name"
               .formatted(pipeline.name(), Messages.CONTINUE_OTHER_PIPELINE.text()));
+    }
+    if (hidden.areShown()) {
+      throw refusal(
+          CopyCodes.OCCUPIED,
+          "this copy would show private fields that pipeline %s hides in this target. %s\nTo give up one of them on purpose, such as a misspelt one, name it once in --reveal."
+              .formatted(pipeline.name(), hidden.remedy()));
+    }
+    if (hidden.haveOtherKey()) {
+      throw refusal(
+          CopyCodes.OCCUPIED,
+          "this copy would change all hashes in the target, because pipeline %s last ran with another key. Set %s to that key. To change the key on purpose, name the fields of --hash once in --reveal too."
+              .formatted(pipeline.name(), PrivateOptions.KEY_VARIABLE));
     }
   }
 

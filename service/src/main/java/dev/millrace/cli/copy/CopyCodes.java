@@ -11,6 +11,7 @@ public final class CopyCodes implements CodeSection {
   static final String OCCUPIED = "MR-COPY-OCCUPIED";
   static final String INCOMPLETE = "MR-COPY-INCOMPLETE";
   static final String SECRETS = "MR-COPY-SECRETS";
+  static final String IN_DOCUMENT = "MR-COPY-IN-DOCUMENT";
 
   @Override
   public String title() {
@@ -28,8 +29,8 @@ public final class CopyCodes implements CodeSection {
         new Code(
             OCCUPIED,
             Reaction.REFUSES,
-            "The target has data of another program, source or configuration, which `copy` would replace or delete.",
-            "Choose another target, or other names in it with `--set`. If you do not need that data, follow the message."),
+            "The target has data of another program, source or configuration, which `copy` would replace or delete. Or an earlier run has hidden fields that this one would show.",
+            "Choose another target, or other names in it with `--set`. If you do not need that data, follow the message. For hidden fields, give the options that the message names."),
         new Code(
             INCOMPLETE,
             Reaction.REPORTS,
@@ -39,6 +40,11 @@ public final class CopyCodes implements CodeSection {
             SECRETS,
             Reaction.REPORTS,
             "Fields of sampled documents look like passwords or tokens, and the target gets their values.",
-            "Mask them with `source.private` as the message shows, or leave out their collections with `--exclude`."));
+            "Hide them with `--mask`, `--hash` or `--omit` as the message shows, or leave out their collections with `--exclude`."),
+        new Code(
+            IN_DOCUMENT,
+            Reaction.REPORTS,
+            "`exclude` or `include` gives a field no column, but the column `document` still has its values.",
+            "If the values must not reach the target, name the field in `--omit`, `--mask` or `--hash`. Otherwise nothing."));
   }
 }

@@ -3,6 +3,8 @@ package dev.millrace.cli.copy;
 import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.common.FieldArgument;
+import dev.millrace.cli.common.HiddenFields;
 import dev.millrace.cli.common.NameList;
 import dev.millrace.cli.common.NoticePrinter;
 import dev.millrace.cli.common.OutOfMemoryExit;
@@ -56,6 +58,7 @@ import picocli.CommandLine.Option;
       "Examples:",
       "  ./millrace copy \"$MONGO_URI\" shop.db",
       "  ./millrace copy \"$MONGO_URI\" shop.db --follow --exclude 'sessions,tmp_*'",
+      "  ./millrace copy \"$MONGO_URI\" shop.db --mask email --omit users:password",
       "  ./millrace copy \"$MONGO_URI\" shop.db --collections '*' --views sales"
     })
 public final class CopyCommand implements Callable<Integer> {
@@ -75,6 +78,15 @@ public final class CopyCommand implements Callable<Integer> {
       description =
           "Make the tables equal to the source, whatever they contain: replace or DELETE other data. Default: off.")
   private boolean overwrite;
+
+  @Option(
+      names = FieldArgument.REVEAL,
+      paramLabel = "FIELD",
+      split = FieldArgument.COMMA,
+      splitSynopsisLabel = ",",
+      description =
+          "Give up these fields of an earlier --mask, --hash or --omit, such as a misspelt one. The target then gets their values, unless another option hides them. Needed only once. Default: none.")
+  private List<String> revealed = new ArrayList<>();
 
   @Option(
       names = "--retry-for",
@@ -149,13 +161,34 @@ public final class CopyCommand implements Callable<Integer> {
   private Part check(MillraceConfig config) {
     PipelineConfig pipeline = config.pipelines().getFirst();
     console.advice().about(pipeline.name());
-    CopyCheck.Passed checked = new CopyCheck(config).run(overwrite);
+    CopyCheck.Passed checked =
+        new CopyCheck(config, revealed.stream().map(FieldArgument::parseRevealed).toList())
+            .run(overwrite);
+    arguments.refuseAmbiguousFields(checked.collections(), checked.hiddenBefore());
+    if (!checked.before().collections().keySet().containsAll(checked.collections())) {
+      arguments.underNameOfCollections(console.environment()).ifPresent(this::refuseRevealingViews);
+    }
     if (!overwrite) {
       arguments.refuseForgottenSettings(config);
     }
     // Repeated scans would deliver small collections again while a large one is still scanned.
     MillraceConfig planned = follow ? config : config.with(List.of(pipeline.scanningOnce()));
     return new Part(overwrite ? overwriting(planned, checked) : planned, checked);
+  }
+
+  /**
+   * Views have a pipeline of their own, so its checkpoint does not show what the copy of the
+   * collections hides. A new view could deliver those values.
+   */
+  private void refuseRevealingViews(MillraceConfig ofCollections) {
+    HiddenFields.of(ofCollections)
+        .filter(HiddenFields::areShown)
+        .ifPresent(hidden -> {
+          throw CopyCheck.refusal(
+              CopyCodes.OCCUPIED,
+              "a view could show private fields that pipeline %s hides in this target. %s\nTo copy the views without these rules on purpose, add --pipeline with a new name."
+                  .formatted(ofCollections.pipelines().getFirst().name(), hidden.remedy()));
+        });
   }
 
   /** Prints a warning about the servers once, although each pipeline has it. */

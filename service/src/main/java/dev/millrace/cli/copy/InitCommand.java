@@ -6,6 +6,7 @@ import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.DefaultFile;
 import dev.millrace.cli.common.ExitCode;
 import dev.millrace.cli.common.PipelineArguments;
+import dev.millrace.cli.common.PrivateOptions;
 import dev.millrace.config.ConfigDraft;
 import dev.millrace.internal.advice.Shell;
 import dev.millrace.model.MillraceException;
@@ -16,6 +17,9 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -26,7 +30,7 @@ import picocli.CommandLine.Option;
     name = "init",
     description = {
       "Writes a configuration file for a source and a target.",
-      "The file continues what `millrace copy` began with the same arguments. If the target has the setting `native`, the file also turns that on, which gives new tables another format; to keep the format of an earlier copy, add --set native=false. It refers to an environment variable for each value that contains a password. This command replaces no file. It connects to no server, except that with --views it reads the name of their pipeline from the target."
+      "The file continues what `millrace copy` began with the same arguments. If the target has the setting `native`, the file also turns that on, which gives new tables another format; to keep the format of an earlier copy, add --set native=false. It refers to an environment variable for each value that contains a password, and for the key of --hash. This command replaces no file. It connects to no server, except that with --views it reads the name of their pipeline from the target."
     },
     exitCodeList = {ExitCode.HELP_OK, "2:wrong arguments, or the file exists or cannot be written"},
     footer = {"", "Example:", "  ./millrace init \"$MONGO_URI\" shop.db"})
@@ -55,7 +59,8 @@ public final class InitCommand implements Callable<Integer> {
     write(DefaultFile.PREFERRED + "\n" + draft.text());
     PrintStream out = console.out();
     if (PipelineArguments.read(draft).pipelines().size() > 1) {
-      out.println("Collections and views have one pipeline each. Add any private fields to both.");
+      out.println(
+          "Collections and views have one pipeline each. Add any further private fields to both.");
     }
     for (String flag : arguments.recommendedFlags()) {
       out.printf(
@@ -69,21 +74,31 @@ public final class InitCommand implements Callable<Integer> {
             out.printf(
                 "  export %s='...'    # the whole value of %s, with its password%n",
                 variable, key));
+    if (arguments.lacksHashKey(console.environment())) {
+      out.printf(
+          "  export %s='...'    # the secret key of the hashes: at least 16 characters, or that of the earlier copy%n",
+          PrivateOptions.KEY_VARIABLE);
+    }
     out.println("  " + Advice.program() + " check " + Shell.word(file.toString()));
     out.println("  " + Advice.program() + " run " + Shell.word(file.toString()));
     return ExitCode.OK;
   }
 
   private ConfigDraft draft() {
+    Map<String, String> environment = new HashMap<>(console.environment());
+    if (arguments.lacksHashKey(environment)) {
+      // The file only names the variable, so any valid key serves to check the other settings.
+      environment.put(PrivateOptions.KEY_VARIABLE, UUID.randomUUID().toString());
+    }
     try {
-      return arguments.draft(console.environment(), arguments::addRecommendedFlags);
+      return arguments.draft(environment, arguments::addRecommendedFlags);
     } catch (MillraceException unreadable) {
       console
           .err()
           .printf(
               "The file begins a new pipeline, because the target cannot be read (%s). To continue an earlier copy of these views, run this command where it can reach the target, or add --pipeline with that copy's name.%n",
               unreadable.getMessage());
-      return arguments.draftOfNewPipeline(console.environment(), arguments::addRecommendedFlags);
+      return arguments.draftOfNewPipeline(environment, arguments::addRecommendedFlags);
     }
   }
 

@@ -1,9 +1,10 @@
 package dev.millrace.cli.copy;
 
-import dev.millrace.internal.advice.Messages;
+import dev.millrace.cli.common.FieldArgument;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
-import dev.millrace.source.PrivateFields;
+import dev.millrace.source.PrivateFields.Field;
+import dev.millrace.source.PrivateFields.Treatment;
 import dev.millrace.table.MissingValues;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +13,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.bson.BSONException;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -36,6 +36,14 @@ final class SecretFields {
   private static final List<String> SALTED_HASH = List.of("hash", "salt");
 
   private final Map<String, Set<String>> paths = new TreeMap<>();
+  private final List<Field> hidden;
+
+  /**
+   * @param hidden the fields that are private already. Their hashes still look like secrets
+   */
+  SecretFields(List<Field> hidden) {
+    this.hidden = hidden;
+  }
 
   void add(Namespace collection, RawValue document) {
     Set<String> found = paths.computeIfAbsent(collection.collection(), any -> new TreeSet<>());
@@ -62,7 +70,7 @@ final class SecretFields {
                 || (isSalted && SALTED_HASH.contains(name));
         if (!isSecret(inner, isNamed)) {
           collect(inner, next, isKey, found);
-        } else if (PrivateFields.Field.isPath(next)
+        } else if (Field.isPath(next)
             && found.stream().noneMatch(it -> next.startsWith(it + "."))) {
           // Rules must not overlap.
           found.removeIf(it -> it.startsWith(next + "."));
@@ -83,26 +91,18 @@ final class SecretFields {
     };
   }
 
-  /** The warning, which ends with the settings that mask the fields. */
+  /** The warning, which ends with a line that has the option that masks the fields. */
   Optional<String> warning() {
-    String rules =
+    List<Field> rules =
         paths.entrySet().stream()
-            .filter(it -> !it.getValue().isEmpty())
-            .map(it ->
-                "%n      %s: {mask: %s}"
-                    .formatted(
-                        yaml(it.getKey()), it.getValue().stream().map(SecretFields::yaml).toList()))
-            .collect(Collectors.joining());
+            .flatMap(it ->
+                it.getValue().stream().map(path -> new Field(it.getKey(), path, Treatment.MASK)))
+            .filter(rule -> hidden.stream().noneMatch(it -> FieldArgument.includes(it, rule)))
+            .toList();
     return rules.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "anyone who can read the target can read the following fields, which look like passwords or tokens. %s:%n  private:%n    collections:%s"
-                .formatted(Messages.MASK_FIELDS.text(), rules));
-  }
-
-  private static String yaml(String name) {
-    return name.matches("(?i)(?!(null|true|false)$)[a-z_][\\w.]*")
-        ? name
-        : "'" + name.replace("'", "''") + "'";
+            "anyone who can read the target can read the following fields, which look like passwords or tokens. To hide them, run this command again with the option below, or with these fields in --hash or --omit:%n    %s"
+                .formatted(FieldArgument.options(rules)));
   }
 }

@@ -84,7 +84,7 @@ public final class TemporaryInstance implements LocalPipeline {
     if (hasAddresses) {
       settings.requireKnown();
       try {
-        new CopyCheck(config).run(false);
+        new CopyCheck(config, List.of()).run(false);
       } catch (CommandFailure refusal) {
         // The message may suggest options, such as --overwrite, that work only with `millrace
         // copy`. So send the user to that command.

@@ -5,6 +5,7 @@ import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.ConfigFileOptions;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.common.HiddenFields;
 import dev.millrace.cli.common.InstanceSearch;
 import dev.millrace.cli.common.InstanceSearch.Result;
 import dev.millrace.cli.common.Instances;
@@ -126,7 +127,8 @@ public final class VerifyCommand implements Callable<Integer> {
     selected.forEach(it -> scopes.put(it.name(), it.source().scope(Set.of())::includes));
     for (PipelineConfig one : selected) {
       console.advice().about(one.name());
-      LogContext.ofPipeline(one.name(), () -> exitCodes.add(verify(config, one, recheckTime)))
+      LogContext.ofPipeline(
+              one.name(), () -> exitCodes.add(verifyOrExplain(config, one, recheckTime)))
           .run();
     }
     // As within one pipeline, a difference outweighs an incomplete comparison.
@@ -136,6 +138,18 @@ public final class VerifyCommand implements Callable<Integer> {
   private boolean isOfAnother(PipelineConfig one, Namespace name) {
     return scopes.entrySet().stream()
         .anyMatch(it -> !it.getKey().equals(one.name()) && it.getValue().test(name));
+  }
+
+  /** A comparison knows only that the settings differ, so this names the missing options. */
+  private int verifyOrExplain(MillraceConfig config, PipelineConfig one, Duration recheckTime) {
+    try {
+      return verify(config, one, recheckTime);
+    } catch (MillraceException e) {
+      if (options.hasAddresses() && e.failure().code().equals("MR-VERIFY-SCOPE")) {
+        HiddenFields.of(config.with(List.of(one))).ifPresent(HiddenFields::requireSame);
+      }
+      throw e;
+    }
   }
 
   private int verify(MillraceConfig config, PipelineConfig one, Duration recheckTime) {

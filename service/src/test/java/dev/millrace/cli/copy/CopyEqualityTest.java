@@ -147,7 +147,8 @@ class CopyEqualityTest extends CopyFixture {
     Files.writeString(file, Files.readString(file) + "http: {port: 0}\n");
     MillraceConfig config = ((ConfigResult.Valid) new ConfigReader(Map.of()).file(file)).config();
     try (RunningProgram interrupted =
-        RunningProgram.start(CopyCommand.overwriting(config, new CopyCheck(config).run(true)))) {
+        RunningProgram.start(
+            CopyCommand.overwriting(config, new CopyCheck(config, List.of()).run(true)))) {
       assertThat(interrupted.supervisors().getFirst().begun().join())
           .isInstanceOf(PipelineState.Running.class);
     }

@@ -13,6 +13,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -28,10 +29,12 @@ abstract class CopyFixture {
   String uri = Lab.mongo().uri(database);
   String target;
   String jdbc;
+  final Map<String, String> environment = new HashMap<>();
   @TempDir Path folder;
 
   @BeforeEach
   void prepare() {
+    environment.put("XDG_STATE_HOME", folder.toString());
     fill(source);
     target = folder.resolve("shop.db").toString();
     jdbc = "jdbc:sqlite:" + target;
@@ -69,8 +72,7 @@ abstract class CopyFixture {
 
   Ran run(String command, String... options) {
     return Ran.with(
-        Map.of("XDG_STATE_HOME", folder.toString()),
-        Stream.concat(Stream.of(command, uri, target), Stream.of(options)).toList());
+        environment, Stream.concat(Stream.of(command, uri, target), Stream.of(options)).toList());
   }
 
   /** Returns the summary of a copy that succeeds. */
@@ -97,6 +99,30 @@ abstract class CopyFixture {
   void assertVerified() {
     Ran ran = Ran.of(List.of("verify"), init().toString());
     assertThat(ran.code()).as(ran.toString()).isZero();
+  }
+
+  /** Returns a line for each row of each table, which begins with the table's name and a colon. */
+  String allRows() throws SQLException {
+    StringBuilder text = new StringBuilder();
+    List<String> tables =
+        sql(
+            jdbc.startsWith("jdbc:sqlite:")
+                ? "SELECT name FROM sqlite_master WHERE type = 'table'"
+                : "SELECT tablename FROM pg_tables WHERE schemaname = 'public'");
+    try (Connection connection = DriverManager.getConnection(jdbc);
+        Statement statement = connection.createStatement()) {
+      for (String table : tables) {
+        ResultSet rows = statement.executeQuery("SELECT * FROM \"%s\"".formatted(table));
+        while (rows.next()) {
+          text.append(table).append(':');
+          for (int i = 1; i <= rows.getMetaData().getColumnCount(); i++) {
+            text.append(' ').append(String.valueOf(rows.getString(i)).replace('\n', ' '));
+          }
+          text.append('\n');
+        }
+      }
+    }
+    return text.toString();
   }
 
   /** Returns the first column of the result, if there is one. */

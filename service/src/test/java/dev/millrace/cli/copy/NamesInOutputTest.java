@@ -3,8 +3,6 @@ package dev.millrace.cli.copy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.client.model.Updates;
-import dev.millrace.config.ConfigReader;
-import dev.millrace.config.ConfigResult;
 import dev.millrace.targets.crate.NeedsCrate;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.SystemTest;
@@ -12,11 +10,8 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.Map;
 import org.bson.Document;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -122,34 +117,6 @@ class NamesInOutputTest extends CopyFixture {
     assertThat(run("status").out())
         .containsPattern("later +done +-")
         .containsPattern("users +done +2");
-  }
-
-  @Test
-  void thePrintedSettingsMaskTheFieldsThatLookLikeSecrets() throws Exception {
-    insert("users", "{_id: 9, services: {password: {bcrypt: 'hunter2'}}}");
-    insert("web hooks", "{secret: 'hunter2'}");
-    String printed = run("copy").err();
-    assertThat(printed)
-        .contains("MR-COPY-SECRETS", "users: {mask: [services.password.bcrypt]}")
-        .doesNotContain("hunter2");
-
-    String settings = printed.replaceFirst("(?s).*(  private:.*]}\\R).*", "$1");
-    Path file = init();
-    String text = Files.readString(file);
-    String indent = text.replaceFirst("(?s).*?\n( *)source:.*", "$1");
-    Files.writeString(
-        file, text.replaceFirst("source:\n", "source:\n" + settings.indent(indent.length())));
-    assertThat(
-            ConfigResult.Valid.class
-                .cast(new ConfigReader(Map.of()).file(file))
-                .config()
-                .pipelines()
-                .getFirst()
-                .source()
-                .privateFields()
-                .fields())
-        .extracting(it -> it.collections() + ":" + it.path())
-        .containsExactlyInAnyOrder("users:services.password.bcrypt", "web hooks:secret");
   }
 
   @Test

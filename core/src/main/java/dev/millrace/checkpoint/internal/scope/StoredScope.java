@@ -66,8 +66,18 @@ public record StoredScope(String text) {
    * the definitions of their views may differ.
    */
   public boolean describesSameDocumentsAs(StoredScope other) {
-    return database().equals(other.database())
+    return hasDatabaseOf(other)
         && rules().withoutViews().text().equals(other.rules().withoutViews().text());
+  }
+
+  public boolean hasDatabaseOf(StoredScope other) {
+    return database().equals(other.database());
+  }
+
+  /** Whether the checkpoint is known to have no settings for documents beside private fields. */
+  public static boolean hasOnlyPrivateRules(Checkpoint stored) {
+    String ofPrivateFields = RowRules.in(stored).privateFields().ofAll();
+    return of(stored).rules().withoutViews().text().equals(ofPrivateFields);
   }
 
   /** The text without the rules. It is itself a scope. */

@@ -1,8 +1,11 @@
 package dev.millrace.source.mongo.internal.views;
 
 import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoDatabase;
+import com.mongodb.client.model.Filters;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Finding;
+import dev.millrace.source.PrivateFields.Field;
 import dev.millrace.source.internal.views.ViewState;
 import dev.millrace.source.mongo.internal.views.plan.Catalog;
 import dev.millrace.source.mongo.internal.views.plan.Input;
@@ -28,11 +31,13 @@ import java.util.stream.Collectors;
 public final class ViewCheck {
 
   private final ResolvedViews views;
+  private final MongoDatabase database;
   private final Catalog catalog;
 
   public ViewCheck(MongoClient client, ResolvedViews views) {
     this.views = views;
-    this.catalog = new Catalog(client.getDatabase(views.database()), views.names());
+    this.database = client.getDatabase(views.database());
+    this.catalog = new Catalog(database, views.names());
   }
 
   /**
@@ -159,18 +164,32 @@ public final class ViewCheck {
         .toList();
   }
 
-  /** A misspelled name would leave the fields readable. */
+  /**
+   * A misspelled name would leave the fields readable. A rule may name a collection that no view
+   * reads, because a later definition can read it.
+   */
   private List<Finding> unusedPrivateRules() {
     Set<String> names = new HashSet<>(views.names());
     views.usable().keySet().forEach(it -> names.add(it.collection()));
-    return views.options().privateFields().fields().stream()
-        .filter(rule ->
-            names.stream().noneMatch(it -> rule.isIn(it) || rule.isIn(views.database() + "." + it)))
+    List<Field> rules = views.options().privateFields().fields();
+    if (!rules.stream().allMatch(it -> appliesToAny(it, names))) {
+      database
+          .listCollectionNames()
+          .authorizedCollections(true)
+          .filter(Filters.ne("type", "view"))
+          .into(names);
+    }
+    return rules.stream()
+        .filter(rule -> !appliesToAny(rule, names))
         .map(rule ->
             Finding.fault(
                 "MR-VIEW-PRIVATE",
-                "`source.private.collections` names %s, which is no view of the pipeline, and which none of them reads: correct the name"
+                "`source.private.collections` names %s, which is neither a collection nor a view that the pipeline reads: correct the name"
                     .formatted(rule.collections())))
         .toList();
+  }
+
+  private boolean appliesToAny(Field rule, Set<String> names) {
+    return names.stream().anyMatch(it -> rule.isIn(it) || rule.isIn(views.database() + "." + it));
   }
 }

@@ -28,7 +28,7 @@ public final class ViewCodes implements CodeSection {
         new Code(
             "MR-VIEW-PRIVATE",
             Reaction.STOPS,
-            "A view could deliver a private value under another name, or a rule for private fields names nothing that a view reads.",
+            "A view could deliver a private value under another name, or a rule for private fields names neither a collection nor a view that the pipeline reads.",
             "Remove the field in the view, or make it private under the view's name and path."),
         new Code(
             "MR-VIEW-INDEX",
