@@ -190,19 +190,23 @@ final class PipelineHealth {
             it.suspended()
                 ? !Reason.decode(it.reason()).is(Reason.Kind.SNAPSHOT_DUE)
                 : it.status() == Status.UNREADABLE);
-    return blocked.stream()
-        .findFirst()
-        .map(it ->
-            new HealthInfo(
-                NEEDS_YOU,
-                (it.suspended()
-                            ? "%s is suspended, and gets no changes"
-                            : Blockage.of(it.reason()) == Blockage.PRIVATE
-                                ? "%s is held back, because it would show private values"
-                                : "the snapshot of %s is blocked")
-                        .formatted(it.namespace())
-                    + andMore(blocked.size()),
-                it.reason()));
+    return blocked.stream().findFirst().map(it -> explained(it, andMore(blocked.size())));
+  }
+
+  private static HealthInfo explained(CopyView.Collection blocked, String more) {
+    if (Blockage.of(blocked.reason()) == Blockage.PRIVATE) {
+      return new HealthInfo(
+          NEEDS_YOU,
+          "%s is held back, because it would show private values%s"
+              .formatted(blocked.namespace(), more),
+          blocked.reason() + ". Then run `millrace reload`");
+    }
+    String what =
+        (blocked.suspended()
+                ? "%s is suspended, and gets no changes"
+                : "the snapshot of %s is blocked")
+            .formatted(blocked.namespace());
+    return new HealthInfo(NEEDS_YOU, what + more, blocked.reason());
   }
 
   /**

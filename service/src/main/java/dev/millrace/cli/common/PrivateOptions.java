@@ -48,6 +48,14 @@ public final class PrivateOptions {
           "As --mask, but remove the fields, also from the column `document`. Default: none.")
   private List<String> omitted = new ArrayList<>();
 
+  @Option(
+      names = "--as-written",
+      paramLabel = "NAME",
+      split = ",",
+      description =
+          "Deliver a collection that Millrace would hold back, because a name in --mask, --hash, --omit or --exclude seems misspelt, or the collection was renamed. Give the name from the message, also in every later copy. Default: none.")
+  private List<String> asWritten = new ArrayList<>();
+
   private List<String> values(Treatment treatment) {
     return switch (treatment) {
       case MASK -> masked;
@@ -67,6 +75,7 @@ public final class PrivateOptions {
   /** Returns the options with only the rules for the collection names that the test accepts. */
   PrivateOptions only(Predicate<String> collections) {
     PrivateOptions part = new PrivateOptions();
+    part.asWritten.addAll(asWritten);
     for (Treatment treatment : Treatment.values()) {
       values(treatment).stream()
           .filter(it -> collections.test(FieldArgument.parse(it, treatment).collections()))
@@ -92,6 +101,9 @@ public final class PrivateOptions {
       paths.computeIfAbsent(key, any -> new ArrayList<>()).add(rule.path());
     }
     paths.forEach(draft::set);
+    if (!asWritten.isEmpty()) {
+      draft.set(List.of("source", "private", "as_written"), asWritten);
+    }
     if (lacksKey(environment)) {
       throw CommandFailure.usage(
           "--hash needs a secret key, and the variable %1$s is not set: export %1$s='...' with at least 16 random characters. Keep the key, because every later command needs the same one"
@@ -146,6 +158,9 @@ public final class PrivateOptions {
   }
 
   private static String argumentOf(String key) {
+    if (key.endsWith(".as_written")) {
+      return "--as-written";
+    }
     if (key.endsWith(".hash_key")) {
       return "the variable " + KEY_VARIABLE;
     }

@@ -52,6 +52,9 @@ final class SettingHint {
     if (settings.contains("sink.collections")) {
       return "Without a file, add --set 'collections.NAME={KEY: VALUE}' in every run.";
     }
+    if (settings.contains("source.private.as_written")) {
+      return "Without a file, correct the option and run the command again; if you replace a field, name the old one in --reveal. To deliver the values readable, use --as-written.";
+    }
     if (settings.getFirst().startsWith("source.private")) {
       return "Without a file, private fields are in --mask, --hash and --omit.";
     }

@@ -116,10 +116,11 @@ final class CopyWatch implements AutoCloseable {
   }
 
   private static boolean lacksOnlyForeignTables(CopyView view) {
-    return view.listed()
-        && isBlocked(view)
-        && unfinished(view).stream()
-            .allMatch(it -> Reason.decode(it.reason()).is(Reason.Kind.FOREIGN));
+    return view.listed() && isBlocked(view) && isAllDueTo(Reason.Kind.FOREIGN, view);
+  }
+
+  private static boolean isAllDueTo(Reason.Kind kind, CopyView view) {
+    return unfinished(view).stream().allMatch(it -> Reason.decode(it.reason()).is(kind));
   }
 
   private CopyView awaitView(Predicate<CopyView> isFinal) {
@@ -160,7 +161,10 @@ final class CopyWatch implements AutoCloseable {
         && (unfinished(view).isEmpty()
             ? view.commit().consistent()
             : isBlocked(view)
-                && (isOutOfTime() || retryFor.filter(suspended::hasReached).isPresent()));
+                && (isOutOfTime()
+                    || retryFor.filter(suspended::hasReached).isPresent()
+                    // Only other settings end such a hold, so waiting would not help.
+                    || (retryFor.isPresent() && isAllDueTo(Reason.Kind.PRIVATE_HELD, view))));
   }
 
   private static List<CopyView.Collection> unfinished(CopyView view) {

@@ -93,6 +93,24 @@ class HiddenFieldsTest extends CopyFixture {
   }
 
   @Test
+  void aMisspeltFieldHoldsItsCollectionBackAndTheOthersAreCopied() throws SQLException {
+    insert("notes", "{_id: 1, text: 'public'}");
+
+    assertThat(failed(ExitCode.FAILED, "--mask", "emial"))
+        .contains("MR-PRIVATE-HELD", "write email instead of emial");
+    assertThat(allRows()).contains("public").doesNotContain("canary");
+
+    copied("--mask", "email", "--reveal", "emial");
+    assertThat(sql("SELECT email FROM people")).containsExactly("***");
+  }
+
+  @Test
+  void aNameThatIsMeantAsWrittenHoldsNothingBack() throws SQLException {
+    copied("--mask", "names", "--as-written", "names");
+    assertThat(sql("SELECT name FROM people")).containsExactly("Ada");
+  }
+
+  @Test
   void theOtherCommandsNeedTheOptionsAndPassThemOn() throws SQLException {
     copied(HIDING);
 

@@ -20,7 +20,8 @@ class FormerNamesTest {
   void aCheckpointKeepsAnyNameBesideItsOtherSettings() {
     Checkpoint plain =
         new Checkpoint(
-                Position.of(BsonDocument.parse("{_data: '826553F10000000001'}")),
+                Position.of(
+                    BsonDocument.parse("{_data: '826553F100000000012B022C01002900000000'}")),
                 new Term(1),
                 "",
                 "",

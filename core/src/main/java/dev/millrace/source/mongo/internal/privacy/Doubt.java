@@ -56,7 +56,7 @@ sealed interface Doubt {
               held,
               cause)
           .advice(
-              "To hide them, {}. To deliver them readable, add {} to `source.private.as_written`. Then run `millrace reload`",
+              "To hide them, {}. To deliver them readable, add {} to `source.private.as_written`",
               cure,
               consent)
           .risk(Warning.Risk.EXPOSES);
