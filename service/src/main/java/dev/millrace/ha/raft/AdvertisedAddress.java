@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,6 +25,7 @@ record AdvertisedAddress(String host, int port) {
   private static final Logger LOG = LoggerFactory.getLogger(AdvertisedAddress.class);
   private static final Pattern ADDRESS = Pattern.compile("(.+?)(?::(\\d{1,5}))?");
   private static final int ANY_PORT = 9;
+  private static final String ALL_INTERFACES = "0.0.0.0";
 
   static AdvertisedAddress of(ClusterConfig config) {
     if (config.address().isEmpty()) {
@@ -53,13 +55,20 @@ record AdvertisedAddress(String host, int port) {
     return text.contains(":") ? "[" + text + "]" : text;
   }
 
-  /** Returns the address to bind: loopback if that is advertised, otherwise all interfaces. */
+  /**
+   * Returns the address to bind: the advertised one if this machine has it. Otherwise a router or a
+   * container's host forwards it to an unknown interface, so the port listens on all of them.
+   */
   String listenOn() {
     try {
       InetAddress address = InetAddress.getByName(host);
-      return address.isLoopbackAddress() ? address.getHostAddress() : "0.0.0.0";
+      // No interface lists 127.0.1.1, although it is local.
+      boolean isLocal =
+          address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
+      return isLocal ? address.getHostAddress() : ALL_INTERFACES;
     } catch (IOException e) {
-      return "0.0.0.0";
+      LOG.debug("cannot tell whether {} is an address of this machine", host, e);
+      return ALL_INTERFACES;
     }
   }
 

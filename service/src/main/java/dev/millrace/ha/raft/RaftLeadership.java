@@ -221,26 +221,25 @@ public final class RaftLeadership implements Leadership {
     }
     AdvertisedAddress advertised = AdvertisedAddress.of(config);
     int port = config.port() > 0 ? config.port() : advertised.portBefore(found, folder.id());
+    String host = advertised.listenOn();
     RaftNode next;
     try {
-      next =
-          RaftNode.start(
-              folder, advertised.listenOn(), port, config.tls(), this::onLeadershipChange);
+      next = RaftNode.start(folder, host, port, config.tls(), this::onLeadershipChange);
     } catch (MillraceException e) {
       if (port == config.port()) {
         throw e;
       }
-      next =
-          RaftNode.start(folder, advertised.listenOn(), 0, config.tls(), this::onLeadershipChange);
+      next = RaftNode.start(folder, host, 0, config.tls(), this::onLeadershipChange);
     }
     node = next;
     address = advertised.hostAndPort(next.port());
     LOG.info(
-        "cluster {}: this instance is {}, at {}, {}",
+        "cluster {}: this instance is {}, at {}, {}; it listens on {}",
         config.name(),
         folder.id(),
         address,
-        config.tls().isPresent() ? "with TLS" : "without TLS");
+        config.tls().isPresent() ? "with TLS" : "without TLS",
+        host);
     return next;
   }
 

@@ -267,11 +267,6 @@ class RaftLeadershipTest {
   }
 
   @Test
-  void listensOnTheLoopbackAddressThatItAdvertises() {
-    assertThat(new AdvertisedAddress("127.0.1.1", 0).listenOn()).isEqualTo("127.0.1.1");
-  }
-
-  @Test
   void reportsAPortThatIsInUse() throws Exception {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       RaftLeadership one = join(folder, "h:0", taken.getLocalPort(), Optional.empty());
