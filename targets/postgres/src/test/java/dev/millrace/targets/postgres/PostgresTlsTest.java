@@ -12,6 +12,7 @@ import dev.millrace.settings.Secret;
 import dev.millrace.sql.database.Queries;
 import dev.millrace.table.TableOptions;
 import dev.millrace.targets.postgres.connection.PostgresSession;
+import dev.millrace.targets.postgres.connection.PostgresUrl;
 import dev.millrace.testing.Authority;
 import dev.millrace.testing.Authority.Issued;
 import dev.millrace.testing.NeedsServers;
@@ -23,6 +24,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -100,6 +102,19 @@ class PostgresTlsTest {
       assertFails(options, "MR-TLS-HANDSHAKE", "unknown authority");
     }
     assertThat(protocol("sslmode=require&sslrootcert=")).isEqualTo("TLSv1.3");
+  }
+
+  @Test
+  void checksTheServerAgainstTheAuthorityOfTheVariable() throws SQLException {
+    Secret url = new Secret("%s?sslcert=%s&sslkey=%s".formatted(postgres.url(), certificate, key));
+    Map<String, String> variables =
+        Map.of("PGSSLMODE", "verify-full", "PGSSLROOTCERT", authorities.toString());
+    PostgresUrl completed = PostgresUrl.of(url, Optional.empty(), "tls", variables);
+    PostgresSession.connect(completed).close();
+
+    write(authorities, STRANGER.certificate());
+    assertThatThrownBy(() -> PostgresSession.connect(completed))
+        .hasMessageContainingAll("unknown authority", "PGSSLROOTCERT=" + authorities);
   }
 
   @Test

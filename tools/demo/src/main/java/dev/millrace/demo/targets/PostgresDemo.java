@@ -36,11 +36,10 @@ public final class PostgresDemo implements DemoTargetType {
   @Override
   public DemoTarget start(DemoPlace place) {
     PostgresServer server = PostgresServer.builder().binary(place.binaries().postgres()).start();
+    // This server has no TLS, so the URL must overrule a PGSSLMODE that is meant for others.
+    String url = server.uri() + "?sslmode=disable";
     return new Schema(
-        server.uri(),
-        TemporarySchema.of(new Secret(server.uri()), place.name()),
-        ShopTables.settings(place),
-        server);
+        url, TemporarySchema.of(new Secret(url), place.name()), ShopTables.settings(place), server);
   }
 
   @Override

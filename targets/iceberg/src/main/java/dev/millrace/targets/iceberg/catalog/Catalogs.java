@@ -48,6 +48,7 @@ final class Catalogs {
   /** Millrace's defaults, replaced by the user's properties. */
   static Map<String, String> properties(CatalogSettings settings, Duration answerLimit) {
     Map<String, String> all = new HashMap<>(defaults(settings, answerLimit));
+    all.putAll(PostgresVariables.properties(settings, System.getenv()));
     all.put("uri", settings.uri());
     if (!settings.warehouse().isEmpty()) {
       all.put("warehouse", settings.warehouse());

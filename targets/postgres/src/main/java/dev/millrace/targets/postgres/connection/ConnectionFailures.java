@@ -28,7 +28,7 @@ public final class ConnectionFailures {
   private ConnectionFailures() {}
 
   public static MillraceException of(SQLException e, PostgresUrl url) {
-    String name = url.shown();
+    String name = url.shownWithVariables();
     for (Throwable each : e) {
       if (each instanceof TlsFileException file) {
         return file.failure(name);
@@ -101,7 +101,7 @@ public final class ConnectionFailures {
   private static Optional<String> network(SQLException e) {
     if (hasDriverMessage(e, "The server does not support SSL.")) {
       return Optional.of(
-          "the URL requires TLS, but the server does not offer it. Set ssl=on on the server, or sslmode=disable in the URL");
+          "`sslmode` requires TLS, but the server does not offer it. Set ssl=on on the server, or sslmode=disable in the URL");
     }
     // A protocol violation without a server message means that the peer does not speak PostgreSQL's
     // protocol. A pooler reports its own errors with the same SQLSTATE, but those include a server

@@ -18,7 +18,7 @@ public final class IgnoredUrlParts {
   private IgnoredUrlParts() {}
 
   public static void report(Settings settings, String url, String schema) {
-    new UrlOptions(url).withoutEffect().forEach(it -> settings.ignored("url", it));
+    new UrlOptions(url, System.getenv()).withoutEffect().forEach(it -> settings.ignored("url", it));
     AddressParts address = new AddressParts(url);
     reportSchema(settings, "currentSchema", address.option("currentSchema"), schema);
     reportSchema(

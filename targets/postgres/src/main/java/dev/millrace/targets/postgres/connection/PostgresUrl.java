@@ -3,6 +3,8 @@ package dev.millrace.targets.postgres.connection;
 import dev.millrace.model.Failure;
 import dev.millrace.settings.DatabaseLogin;
 import dev.millrace.settings.Secret;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 
@@ -11,11 +13,22 @@ import java.util.Properties;
  *
  * @param jdbc the URL for the driver
  * @param shown the URL for messages, without the login and the options
+ * @param variables the environment variables that complete the URL, each as {@code NAME=value}
  */
-public record PostgresUrl(String jdbc, String shown, Properties properties) {
+public record PostgresUrl(
+    String jdbc, String shown, Properties properties, List<String> variables) {
 
+  /** Completes the URL from the environment of this process. */
   public static PostgresUrl of(
       Secret address, Optional<DatabaseLogin> configuredLogin, String pipeline) {
+    return of(address, configuredLogin, pipeline, System.getenv());
+  }
+
+  public static PostgresUrl of(
+      Secret address,
+      Optional<DatabaseLogin> configuredLogin,
+      String pipeline,
+      Map<String, String> environment) {
     String url = address.reveal();
     String rest = url.substring(url.indexOf("://") + 3);
     int path = rest.indexOf('/');
@@ -44,13 +57,28 @@ public record PostgresUrl(String jdbc, String shown, Properties properties) {
     }
     int query = tail.indexOf('?');
     String shown = "postgresql://" + hosts + (query < 0 ? tail : tail.substring(0, query));
-    UrlOptions options = new UrlOptions(tail);
+    UrlOptions options = new UrlOptions(tail, environment);
     refuseProblems(options, shown);
     properties.putAll(options.tls());
     if (options.needOfAnotherFactory().isEmpty()) {
       properties.setProperty("sslfactory", PostgresSslFactory.class.getName());
     }
-    return new PostgresUrl("jdbc:" + shown + options.forDriver(), shown, properties);
+    return new PostgresUrl(
+        "jdbc:" + shown + options.forDriver(),
+        shown,
+        properties,
+        List.copyOf(options.usedVariables()));
+  }
+
+  /** Names the server in errors of TLS, which a forgotten variable can cause. */
+  String shownWithVariables() {
+    return withVariables(shown, variables);
+  }
+
+  private static String withVariables(String shown, List<String> variables) {
+    return variables.isEmpty()
+        ? shown
+        : "%s (with %s from the environment)".formatted(shown, String.join(" and ", variables));
   }
 
   /** Whether this property of the driver has a value, from the URL's options or from Millrace. */
@@ -65,7 +93,9 @@ public record PostgresUrl(String jdbc, String shown, Properties properties) {
       UrlOptions.Problem first = options.problems().getFirst();
       throw Failure.fatal(
           "MR-CONFIG",
-          "the URL of %s has %s (expected: %s)".formatted(shown, first.found(), first.expected()));
+          "the URL of %s has %s (expected: %s)"
+              .formatted(
+                  withVariables(shown, options.usedVariables()), first.found(), first.expected()));
     }
   }
 

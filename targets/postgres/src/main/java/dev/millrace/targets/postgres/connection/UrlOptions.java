@@ -80,11 +80,18 @@ public final class UrlOptions {
   private final Properties tls = new Properties();
   private final List<Problem> problems = new ArrayList<>();
   private final List<IgnoredSetting> withoutEffect = new ArrayList<>();
+  private final List<String> usedVariables = new ArrayList<>();
+
+  /** Reads the URL alone. It must have valid percent-encoding. */
+  public UrlOptions(String url) {
+    this(url, Map.of());
+  }
 
   /**
-   * @param url must have valid percent-encoding
+   * @param variables the environment, whose {@code PGSSLMODE} and {@code PGSSLROOTCERT} apply if
+   *     the URL has no such option
    */
-  public UrlOptions(String url) {
+  UrlOptions(String url, Map<String, String> variables) {
     int question = url.indexOf('?');
     for (String option : question < 0 ? new String[0] : url.substring(question + 1).split("&")) {
       String[] parts = option.split("=", 2);
@@ -100,6 +107,7 @@ public final class UrlOptions {
                 "an option without a value", UNKNOWN, "Remove it; in a password, write & as %26"));
       }
     }
+    readVariables(variables);
     checkTogether();
     needOfAnotherFactory().ifPresent(this::checkOtherFactory);
   }
@@ -119,6 +127,11 @@ public final class UrlOptions {
   /** Returns the errors in the options. Their texts contain no values from the URL. */
   public List<Problem> problems() {
     return problems;
+  }
+
+  /** Returns the variables that took effect, each as {@code NAME=value}. */
+  List<String> usedVariables() {
+    return usedVariables;
   }
 
   List<IgnoredSetting> withoutEffect() {
@@ -161,6 +174,38 @@ public final class UrlOptions {
     } else if (!FIXED.getOrDefault(name, List.of()).contains(value)) {
       unknown(name, value);
     }
+  }
+
+  /** The options {@code ssl} and {@code sslrootcert=system} also choose a mode. */
+  private void readVariables(Map<String, String> variables) {
+    boolean hasMode =
+        tls.containsKey("sslmode")
+            || tls.containsKey("ssl")
+            || PostgresSslFactory.SYSTEM.equals(tls.getProperty("sslrootcert"));
+    if (!hasMode) {
+      readVariable(variables, "PGSSLMODE", "sslmode");
+    }
+    // A variable for other servers must not conflict with a URL that turns the checks off.
+    if (!tls.containsKey("sslrootcert") && (!hasMode || requiresTls())) {
+      readVariable(variables, "PGSSLROOTCERT", "sslrootcert");
+    }
+  }
+
+  private void readVariable(Map<String, String> variables, String variable, String option) {
+    String value = variables.getOrDefault(variable, "");
+    if (!value.isEmpty()) {
+      usedVariables.add(variable + "=" + value);
+      readTls(option, value, OF_TLS.getOrDefault(option, List.of()));
+    }
+  }
+
+  private String mode() {
+    return tls.getProperty(
+        "sslmode", tls.getProperty("ssl", "false").equals("false") ? "prefer" : "verify-full");
+  }
+
+  private boolean requiresTls() {
+    return MODES.indexOf(mode()) >= MODES.indexOf("require");
   }
 
   private void readTls(String name, String value, List<String> allowed) {
@@ -213,14 +258,12 @@ public final class UrlOptions {
         problems.add(new Problem("`sslcrl` with `sslrootcert=system`", "a file in `sslrootcert`"));
       }
     }
-    String mode =
-        tls.getProperty(
-            "sslmode", tls.getProperty("ssl", "false").equals("false") ? "prefer" : "verify-full");
-    if (!authorities.isEmpty() && mode.equals("require")) {
+    if (!authorities.isEmpty() && mode().equals("require")) {
       // With a root certificate, libpq treats require as verify-ca. The driver's factory does not.
       tls.setProperty("sslmode", "verify-ca");
     }
-    if (!authorities.isEmpty() && MODES.indexOf(mode) < MODES.indexOf("require")) {
+    boolean isOfUrl = usedVariables.stream().noneMatch(it -> it.startsWith("PGSSLROOTCERT="));
+    if (!authorities.isEmpty() && isOfUrl && !requiresTls()) {
       withoutEffect.add(
           new IgnoredSetting(
               "the option `sslrootcert`",

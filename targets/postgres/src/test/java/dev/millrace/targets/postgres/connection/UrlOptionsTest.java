@@ -3,6 +3,7 @@ package dev.millrace.targets.postgres.connection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.settings.IgnoredSetting;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -11,6 +12,29 @@ import org.postgresql.PGProperty;
 class UrlOptionsTest {
   private static UrlOptions of(String options) {
     return new UrlOptions("postgresql://h/db?" + options);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', verify-full, ca.pem, verify-full, ca.pem",
+    "'', require, ca.pem, verify-ca, ca.pem",
+    "'', '', system, verify-full, system",
+    "'', '', '', , ",
+    "sslmode=disable, verify-full, system, disable, ",
+    "sslmode=verify-full, disable, ca.pem, verify-full, ca.pem",
+    "ssl=true, disable, ca.pem, , ca.pem",
+    "sslrootcert=system, require, ca.pem, verify-full, system",
+    "sslrootcert=own.pem, verify-full, ca.pem, verify-full, own.pem"
+  })
+  void variablesCountWhereTheUrlIsSilent(
+      String query, String mode, String authorities, String usedMode, String usedAuthorities) {
+    UrlOptions options =
+        new UrlOptions(
+            "postgresql://h/db?" + query, Map.of("PGSSLMODE", mode, "PGSSLROOTCERT", authorities));
+    assertThat(options.problems()).isEmpty();
+    assertThat(options.withoutEffect()).isEmpty();
+    assertThat(options.tls().getProperty("sslmode")).isEqualTo(usedMode);
+    assertThat(options.tls().getProperty("sslrootcert")).isEqualTo(usedAuthorities);
   }
 
   @ParameterizedTest
