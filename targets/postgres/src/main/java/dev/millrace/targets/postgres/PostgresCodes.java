@@ -87,7 +87,7 @@ public final class PostgresCodes implements CodeSection {
         new Code(
             PublicAccess.CODE,
             Reaction.CONTINUES,
-            "`PUBLIC`, or a role of a web API such as Supabase's `anon`, has privileges on Millrace's tables, or gets them for new ones.",
+            "`PUBLIC`, or a role of a web API such as Supabase's `anon` or `authenticated`, has privileges on Millrace's tables. Or it gets them for new ones, which Millrace prevents only for `anon`, `anonymous` and `web_anon`.",
             "Run the commands in the message. They also affect the user's other new tables; to avoid that, choose a `sink.schema` before the first start."),
         new Code(
             "MR-POSTGRES-CASCADE",

@@ -4,6 +4,7 @@ import dev.millrace.internal.log.WarnOnce;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Finding;
 import dev.millrace.sql.database.Queries;
+import dev.millrace.targets.postgres.dialect.AnonymousRoles;
 import dev.millrace.targets.postgres.dialect.PostgresDialect;
 import dev.millrace.targets.postgres.dialect.SchemaMarkers;
 import java.sql.Connection;
@@ -29,18 +30,19 @@ final class PublicAccess {
   /**
    * Selects the commands that revoke these grants, given a query for the tables' names. A grant
    * counts if such a role has or inherits it, and may use the schema. The {@link SchemaMarkers} are
-   * left out, because they hold no data.
+   * left out, because they hold no data. So are the default privileges of the {@link
+   * AnonymousRoles}, which Millrace revokes from each new table.
    */
   private static String commandsSql(CharSequence names) {
     return """
     WITH place AS (SELECT oid FROM pg_namespace WHERE nspname = ?),
     visitor (name) AS (SELECT 'public' UNION ALL SELECT rolname::text FROM pg_roles
-      WHERE rolname IN ('anon', 'authenticated', 'anonymous', 'web_anon') AND rolname <> current_user),
+      WHERE rolname IN (%2$s, 'authenticated') AND rolname <> current_user),
     granted (command, target, acl) AS (
       SELECT 'REVOKE ALL ON ', format('%%s.%%I', relnamespace::regnamespace, relname), acl
       FROM pg_class c, place, LATERAL (
         SELECT relacl UNION ALL SELECT attacl FROM pg_attribute WHERE attrelid = c.oid) acls (acl)
-      WHERE relnamespace = place.oid AND NOT relrowsecurity AND (relname IN (%s)
+      WHERE relnamespace = place.oid AND NOT relrowsecurity AND (relname IN (%1$s)
         OR starts_with(relname, 'millrace_') AND NOT (relkind = 'v' AND relnatts = 1))
       UNION ALL
       SELECT format('ALTER DEFAULT PRIVILEGES FOR ROLE %%I%%s REVOKE ALL ON ', current_user,
@@ -50,12 +52,13 @@ final class PublicAccess {
     opening AS (
       SELECT command, target, CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END AS role
       FROM granted, aclexplode(acl), visitor, place
-      WHERE has_schema_privilege(name, place.oid, 'USAGE') AND CASE WHEN grantee = 0 THEN true
+      WHERE (target <> 'TABLES' OR pg_get_userbyid(grantee) NOT IN (%2$s))
+        AND has_schema_privilege(name, place.oid, 'USAGE') AND CASE WHEN grantee = 0 THEN true
         WHEN name <> 'public' THEN pg_has_role(name, grantee, 'USAGE') END)
     SELECT command || string_agg(DISTINCT target, ', ') || ' FROM ' || string_agg(DISTINCT role, ', ')
     FROM opening GROUP BY command ORDER BY command
     """
-        .formatted(names);
+        .formatted(names, AnonymousRoles.NAMES);
   }
 
   static Optional<Finding> find(Connection connection, PostgresDialect dialect, String database)

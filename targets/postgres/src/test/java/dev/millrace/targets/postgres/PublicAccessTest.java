@@ -50,7 +50,7 @@ class PublicAccessTest extends ConstraintFixture {
         "GRANT DELETE ON millrace_state TO anon",
         "GRANT ALL ON ALL TABLES IN SCHEMA NAME TO anon, PUBLIC",
         "CREATE ROLE NAME ROLE anon; GRANT SELECT ON a__items TO NAME",
-        "ALTER DEFAULT PRIVILEGES IN SCHEMA NAME GRANT ALL ON TABLES TO anon"
+        "ALTER DEFAULT PRIVILEGES IN SCHEMA NAME GRANT ALL ON TABLES TO PUBLIC"
       })
   void namesTheCommandsThatCloseTheTables(String grant) {
     run(grant);
@@ -71,6 +71,7 @@ class PublicAccessTest extends ConstraintFixture {
         "CREATE ROLE NAME; GRANT SELECT ON a TO NAME",
         "GRANT SELECT ON a TO anon; ALTER TABLE a ENABLE ROW LEVEL SECURITY",
         "GRANT SELECT ON a TO anon; REVOKE USAGE ON SCHEMA NAME FROM PUBLIC",
+        "ALTER DEFAULT PRIVILEGES IN SCHEMA NAME GRANT ALL ON TABLES TO anon",
         "CREATE ROLE NAME; ALTER DEFAULT PRIVILEGES FOR ROLE NAME GRANT ALL ON TABLES TO anon"
       })
   void acceptsGrantsThatOpenNothing(String grant) {

@@ -59,6 +59,7 @@ final class TableDefinitions {
                   dialect.ddl().documentColumn(),
                   dialect.ddl().versionColumn(),
                   config.softDeletes() ? ", deleted_at " + dialect.ddl().timestampType() : ""));
+      dialect.ddl().closeToAnonymous(connection, name);
       new TableNumbers(dialect, connection).record(name);
     }
   }

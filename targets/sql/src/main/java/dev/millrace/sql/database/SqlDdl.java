@@ -94,6 +94,12 @@ public interface SqlDdl {
    */
   default void claimPlaceOfRecords(Connection connection) throws SQLException {}
 
+  /**
+   * Takes from anonymous users the rights that the database gives them on each new table. Call it
+   * after each {@code CREATE TABLE}, in the same transaction.
+   */
+  default void closeToAnonymous(Connection connection, String table) throws SQLException {}
+
   /** Renames a table within its schema. */
   String renameTableSql(String table, String name);
 

@@ -41,6 +41,7 @@ record OwnTable(Dialect dialect, Connection connection, String name) {
   void create(String columns) throws SQLException {
     if (!exists()) {
       Queries.execute(connection, createSql(columns));
+      closeToAnonymous();
     }
   }
 
@@ -52,6 +53,7 @@ record OwnTable(Dialect dialect, Connection connection, String name) {
     if (!exists()) {
       dialect.locks().lockSetup(connection);
       Queries.execute(connection, createSql(columns));
+      closeToAnonymous();
     }
   }
 
@@ -69,6 +71,8 @@ record OwnTable(Dialect dialect, Connection connection, String name) {
       Queries.execute(connection, createSql(columns));
       // The pipeline of another user would fail at a table that exists, but is closed to it.
       isCreated = dialect.metadata().hasWritersOf(connection, name, StateTable.NAME);
+      // This comes last, because an anonymous role would count as such a user.
+      closeToAnonymous();
     } catch (SQLException e) {
       if (!dialect.errors().classify(e).mayAffectOnlyOneTable()) {
         throw e;
@@ -81,6 +85,11 @@ record OwnTable(Dialect dialect, Connection connection, String name) {
     return isCreated;
   }
 
+  void closeToAnonymous() throws SQLException {
+    dialect.ddl().closeToAnonymous(connection, name);
+  }
+
+  /** A caller that runs this statement must then call {@link #closeToAnonymous}. */
   String createSql(String columns) {
     if (!RecordTables.NAMES.contains(name)) {
       throw new IllegalStateException("RecordTables lacks " + name);

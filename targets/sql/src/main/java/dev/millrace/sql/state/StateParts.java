@@ -50,13 +50,17 @@ final class StateParts {
     if (isSplit(next)
         && base.filter(this::isSplit).isEmpty()
         && !dialect.metadata().exists(connection, NAME)) {
-      String sql = new OwnTable(dialect, connection, NAME).createSql(COLUMNS);
+      OwnTable table = new OwnTable(dialect, connection, NAME);
+      String sql = table.createSql(COLUMNS);
       StatementQueue.of(connection)
           .alone(() ->
               isRefused =
                   new ExclusiveStatements(dialect, connection)
                       .attempt(NAME, List.of(sql))
                       .isPresent());
+      if (!isRefused) {
+        table.closeToAnonymous();
+      }
     }
     return isSplit(next)
         ? new CheckpointDelta(CheckpointDelta.headOf(next), new BsonDocument()).toJson()

@@ -140,6 +140,7 @@ public final class ChildTables implements RelatedRows {
                 values.mismatchesType(),
                 PARENT,
                 POSITION));
+    dialect.ddl().closeToAnonymous(connection, name);
     MismatchedRows.createIndex(connection, dialect, name, PARENT);
     catalog.remove(name);
     catalog.add(name, columns, 0);

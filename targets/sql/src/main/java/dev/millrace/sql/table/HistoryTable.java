@@ -155,6 +155,7 @@ public final class HistoryTable implements RelatedRows {
                 dialect.ddl().timestampType(),
                 TO,
                 dialect.ddl().timestampType()));
+    dialect.ddl().closeToAnonymous(connection, name);
     Queries.enqueue(connection, dialect.ddl().createIndexSql(connection, name, List.of("id", TO)));
     catalog.remove(name);
     new PrivateNotes(dialect, connection).copy(source.name(), name);

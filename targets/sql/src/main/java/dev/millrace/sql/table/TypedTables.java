@@ -204,6 +204,7 @@ public final class TypedTables {
     Queries.enqueue(
         connection,
         "CREATE TABLE %s (%s)".formatted(dialect.quoted(table), String.join(", ", definitions)));
+    dialect.ddl().closeToAnonymous(connection, table);
     Queries.enqueue(
         connection,
         dialect.ddl().createIndexSql(connection, table, List.of(TableShape.CHANGED_AT)));

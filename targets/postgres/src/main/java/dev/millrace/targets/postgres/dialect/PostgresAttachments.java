@@ -17,6 +17,9 @@ public final class PostgresAttachments {
   /**
    * Ignores the primary key and NOT NULL, which Millrace creates itself. PostgreSQL lists NOT NULL
    * as a constraint since version 18.
+   *
+   * <p>A new table does not get the default privileges of the {@link AnonymousRoles}. So each
+   * privilege of theirs is an attachment, and the lack of one is not.
    */
   private static final String SQL =
       """
@@ -26,7 +29,7 @@ public final class PostgresAttachments {
       granted AS (
         SELECT a.grantee, a.privilege_type, a.is_grantable
         FROM t, aclexplode(coalesce(t.relacl, acldefault('r', t.relowner))) a),
-      given AS (
+      by_default AS (
         SELECT a.grantee, a.privilege_type, a.is_grantable
         FROM t
         LEFT JOIN pg_default_acl d
@@ -37,7 +40,10 @@ public final class PostgresAttachments {
         FROM t
         JOIN pg_default_acl d ON d.defaclrole = t.relowner
           AND d.defaclnamespace = t.relnamespace AND d.defaclobjtype = 'r',
-        aclexplode(d.defaclacl) a)
+        aclexplode(d.defaclacl) a),
+      given AS (
+        SELECT a.* FROM t, by_default a
+        WHERE a.grantee = t.relowner OR pg_get_userbyid(a.grantee) NOT IN (ANONYMOUS_ROLES))
       SELECT CASE WHEN r.ev_class <> t.oid
           THEN pg_describe_object('pg_class'::regclass, r.ev_class, 0)
           ELSE pg_describe_object(d.classid, d.objid, d.objsubid) END AS what
@@ -82,7 +88,8 @@ public final class PostgresAttachments {
         OR t.relreplident <> 'd' OR t.reloptions IS NOT NULL
         OR EXISTS (SELECT 1 FROM pg_inherits i WHERE i.inhrelid = t.oid)
       ORDER BY what
-      """;
+      """
+          .replace("ANONYMOUS_ROLES", AnonymousRoles.NAMES);
 
   /**
    * A policy, a constraint or a generated column has a dependency of type {@code n} on the columns

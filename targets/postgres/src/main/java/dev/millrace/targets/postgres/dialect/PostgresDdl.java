@@ -127,6 +127,11 @@ record PostgresDdl(PostgresDialect dialect) implements SqlDdl {
   }
 
   @Override
+  public void closeToAnonymous(Connection connection, String table) throws SQLException {
+    AnonymousRoles.revoke(connection, dialect, table);
+  }
+
+  @Override
   public String renameTableSql(String table, String name) {
     return "ALTER TABLE %s RENAME TO %s".formatted(dialect.quoted(table), quote(name));
   }
