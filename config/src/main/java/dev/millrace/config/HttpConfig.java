@@ -10,8 +10,8 @@ import java.util.function.Supplier;
  *
  * @param host the address to listen on; {@code 0.0.0.0} for all interfaces
  * @param port 0 takes a free one
- * @param token the bearer token for requests that change something; without one, the API is
- *     read-only
+ * @param token the bearer token for requests that change something or read from documents; without
+ *     one, the instance generates its own
  * @param tls empty for HTTP without encryption
  * @param tokenFile the file that the token was read from
  */

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 @Unlisted
 public record Position(String data, @Nullable BsonBinary typeBits) implements Comparable<Position> {
   private static final int TIME_OFFSET = 2;
+  private static final int VERSION_OFFSET = 18;
   private static final int KIND_OFFSET = 22;
   private static final String HIGH_WATER_KIND = "29";
 
@@ -110,6 +111,22 @@ public record Position(String data, @Nullable BsonBinary typeBits) implements Co
   /** Whether this is a high-water token rather than an event's. */
   public boolean isHighWater() {
     return data.startsWith(HIGH_WATER_KIND, KIND_OFFSET);
+  }
+
+  /**
+   * Returns the high-water position of this cluster time, which contains no document key. It is
+   * never after this position, so resuming from it can repeat events, but skips none.
+   */
+  public Position withoutDocumentKey() {
+    if (isHighWater()) {
+      return this;
+    }
+    // After the kind come the index in the transaction (0) and "not from an invalidate". From
+    // version 2 on, null takes the place of the event's identifier.
+    boolean isVersion1 = data.startsWith("2B02", VERSION_OFFSET);
+    return new Position(
+        data.substring(0, KIND_OFFSET) + HIGH_WATER_KIND + (isVersion1 ? "296E04" : "296E1404"),
+        null);
   }
 
   /** Compares by the order of the change stream. */

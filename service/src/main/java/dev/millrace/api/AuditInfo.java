@@ -41,9 +41,10 @@ public record AuditInfo(
       List<Row> differences,
       List<Row> repairs) {}
 
+  /** Without the token, a row has neither {@code id} nor {@code fields}. */
   public record Row(
       String collection,
-      String id,
+      Optional<String> id,
       String how,
       String found,
       @JsonInclude(NON_ABSENT) Optional<List<String>> fields) {}

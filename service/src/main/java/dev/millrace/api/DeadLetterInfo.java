@@ -11,7 +11,7 @@ import java.util.Optional;
 /** A dead letter, and the answers that list dead letters. */
 public record DeadLetterInfo(
     String collection,
-    String id,
+    Optional<String> id,
     String at,
     String version,
     @JsonInclude(NON_EMPTY) String change,
@@ -22,13 +22,19 @@ public record DeadLetterInfo(
   public static DeadLetterInfo of(DeadLetter deadLetter) {
     return new DeadLetterInfo(
         deadLetter.namespace().toString(),
-        deadLetter.id(),
+        Optional.of(deadLetter.id()),
         deadLetter.at(),
         deadLetter.version(),
         deadLetter.change(),
         deadLetter.code(),
         deadLetter.reason(),
         Optional.ofNullable(deadLetter.document()));
+  }
+
+  /** Returns what a request without the token may see: no {@code _id}, and this reason. */
+  public DeadLetterInfo anonymous(String shownReason) {
+    return new DeadLetterInfo(
+        collection, Optional.empty(), at, version, change, code, shownReason, Optional.empty());
   }
 
   public record Page(

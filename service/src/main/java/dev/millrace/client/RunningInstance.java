@@ -52,6 +52,7 @@ public final class RunningInstance {
   private static final Duration STARTED_WITHIN = Duration.ofSeconds(30);
 
   private static final int BAD_REQUEST = 400;
+  private static final String PIPELINES = "/api/pipelines";
   private static final String HTTPS = "https://";
 
   private final String address;
@@ -175,21 +176,37 @@ public final class RunningInstance {
     return get(ConfigurationInfo.PATH + "?saved=" + readsFile, ConfigurationInfo.class);
   }
 
-  /** Returns the state of its pipelines; empty if no Millrace process answers. */
+  /**
+   * Returns the state of its pipelines; empty if no Millrace process answers. It sends no token,
+   * because the instance may be another user's. So error messages and exact positions are missing.
+   */
   public Optional<List<PipelineInfo>> pipelineInfos() {
-    return pipelines().map(all -> List.of(ApiJson.read(all, PipelineInfo[].class)));
+    return id().flatMap(any -> get(PIPELINES, JsonNode.class))
+        .filter(JsonNode::isArray)
+        .map(RunningInstance::infos);
   }
 
-  /** As {@link #pipelineInfos}, but with the fields that this version does not know. */
-  public Optional<JsonNode> pipelines() {
-    return id().flatMap(any -> get("/api/pipelines", JsonNode.class)).filter(JsonNode::isArray);
+  /** Converts the result of {@link #pipelines}. */
+  public static List<PipelineInfo> infos(JsonNode pipelines) {
+    return List.of(ApiJson.read(pipelines, PipelineInfo[].class));
+  }
+
+  /**
+   * As {@link #pipelineInfos}, but with all that the token reveals, and with the fields that this
+   * version does not know.
+   *
+   * @param token as for {@link #ask}
+   */
+  public Optional<JsonNode> pipelines(Optional<Secret> token) {
+    return id().flatMap(any -> get(PIPELINES, JsonNode.class, tokenToRead(token)))
+        .filter(JsonNode::isArray);
   }
 
   /**
    * The names of the pipelines that are stopped on request; empty if the instance does not answer.
    */
   public Optional<Set<String>> stoppedOnRequest() {
-    return get("/api/pipelines?collections=none", PipelineInfo[].class)
+    return get(PIPELINES + "?collections=none", PipelineInfo[].class)
         .map(all ->
             Stream.of(all)
                 .filter(it -> it.stop().isPresent())
@@ -198,8 +215,8 @@ public final class RunningInstance {
   }
 
   /** Returns the grouped notices of a pipeline; none if the instance does not answer. */
-  public List<NoticeInfo> notices(String pipeline) {
-    return get("/api/pipelines/" + pipeline + "/notices", NoticeInfo[].class)
+  public List<NoticeInfo> notices(String pipeline, Optional<Secret> token) {
+    return get(PIPELINES + "/" + pipeline + "/notices", NoticeInfo[].class, tokenToRead(token))
         .map(List::of)
         .orElse(List.of());
   }
@@ -234,7 +251,7 @@ public final class RunningInstance {
     if (id().isEmpty()) {
       return Optional.empty();
     }
-    if (tls.config().isPresent() && !address.startsWith(HTTPS)) {
+    if (lacksTls()) {
       throw InstanceTls.unencrypted(address);
     }
     HttpRequest.Builder request =
@@ -242,10 +259,22 @@ public final class RunningInstance {
             .timeout(DONE_WITHIN)
             .header("Content-Type", "application/json")
             .POST(HttpRequest.BodyPublishers.ofString(ApiJson.MAPPER.writeValueAsString(body)));
-    generatedToken()
-        .or(() -> token)
-        .ifPresent(t -> request.header("Authorization", "Bearer " + t.reveal()));
-    return send(request.build()).map(RunningInstance::told);
+    return send(authorized(request, generatedToken().or(() -> token))).map(RunningInstance::told);
+  }
+
+  /** Whether the configuration requires HTTPS, but this instance has none. */
+  private boolean lacksTls() {
+    return tls.config().isPresent() && !address.startsWith(HTTPS);
+  }
+
+  /** Reading also works without a token, so it does not fail if the token cannot be sent safely. */
+  private Optional<Secret> tokenToRead(Optional<Secret> configured) {
+    return lacksTls() ? Optional.empty() : generatedToken().or(() -> configured);
+  }
+
+  private static HttpRequest authorized(HttpRequest.Builder request, Optional<Secret> token) {
+    token.ifPresent(it -> request.header("Authorization", "Bearer " + it.reveal()));
+    return request.build();
   }
 
   /** The token in the file that the instance names, if it proves that it knows this token. */
@@ -292,10 +321,14 @@ public final class RunningInstance {
   }
 
   private <T> Optional<T> get(String path, Class<T> type) {
+    return get(path, type, Optional.empty());
+  }
+
+  private <T> Optional<T> get(String path, Class<T> type, Optional<Secret> token) {
     try {
-      HttpRequest request =
-          HttpRequest.newBuilder(URI.create(url(address) + path)).timeout(answerWithin).build();
-      return send(request)
+      HttpRequest.Builder request =
+          HttpRequest.newBuilder(URI.create(url(address) + path)).timeout(answerWithin);
+      return send(authorized(request, token))
           .filter(response -> response.statusCode() == 200)
           .map(response -> ApiJson.MAPPER.readValue(response.body(), type));
     } catch (IllegalArgumentException | JacksonException e) {

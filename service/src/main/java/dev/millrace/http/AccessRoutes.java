@@ -14,7 +14,7 @@ import java.util.Optional;
 record AccessRoutes(ControlOptions control) {
   void addTo(RoutesConfig routes) {
     routes.get(TokenProof.PATH, context -> Json.answer(context, view(context)));
-    // As for every POST, WriteGuard has checked the token.
+    // As for every POST, TokenGuard has checked the token.
     routes.post(
         TokenProof.PATH, context -> Json.answer(context, ApiResponse.done("the token is right")));
   }
@@ -23,7 +23,7 @@ record AccessRoutes(ControlOptions control) {
     if (control.token().get().isPresent()) {
       return new Access("configured", "", "");
     }
-    Optional<GeneratedToken> generated = WriteGuard.generatedFor(context, control);
+    Optional<GeneratedToken> generated = TokenGuard.generatedFor(context, control);
     Optional<Path> file = generated.flatMap(GeneratedToken::file);
     if (file.isEmpty()) {
       return new Access("none", "", "");

@@ -49,6 +49,10 @@ record ApiResponse(int status, String code, String message) {
     return new ApiResponse(NOT_FOUND, "MR-PIPELINE", "there is no pipeline named " + name);
   }
 
+  ApiResponse as(Disclosure shown) {
+    return new ApiResponse(status, code, shown.message(code, message));
+  }
+
   static ApiResponse of(Throwable thrown) {
     Throwable cause =
         thrown instanceof CompletionException && thrown.getCause() != null

@@ -5,20 +5,19 @@ import io.javalin.http.Context;
 import java.time.Instant;
 import java.util.Optional;
 
-/**
- * The route that shows the audit. As for dead letters, reading {@code _id}s needs no token. Field
- * names count as document content, so {@code DocumentGuard} protects them.
- */
-record AuditRoutes(DocumentGuard guard) {
+/** The route that shows the audit. */
+final class AuditRoutes {
   private static final int NOT_FOUND = 404;
   private static final int DEFAULT_LIMIT = 100;
   private static final int MAX_LIMIT = 10_000;
 
-  void addTo(PipelineRoutes routes) {
-    routes.get("audit", this::audit);
+  private AuditRoutes() {}
+
+  static void addTo(PipelineRoutes routes) {
+    routes.get("audit", AuditRoutes::audit);
   }
 
-  private void audit(Context context, PipelineHandle pipeline) {
+  private static void audit(Context context, PipelineHandle pipeline) {
     Optional<AuditView> audit = pipeline.audit();
     if (audit.isEmpty()) {
       String message =
@@ -29,7 +28,7 @@ record AuditRoutes(DocumentGuard guard) {
     }
     String search = PageRoutes.text(context, "search", "");
     int limit = PageRoutes.number(context, "limit", DEFAULT_LIMIT, MAX_LIMIT);
-    AuditViews views = new AuditViews(audit.get(), Instant.now());
-    Json.answer(context, views.details(search, limit, guard.refusal(context).isEmpty()));
+    AuditViews views = new AuditViews(audit.get(), Instant.now(), Disclosure.of(context));
+    Json.answer(context, views.details(search, limit));
   }
 }

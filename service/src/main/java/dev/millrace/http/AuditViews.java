@@ -1,6 +1,7 @@
 package dev.millrace.http;
 
 import dev.millrace.api.AuditInfo;
+import dev.millrace.verify.RepairObstacle;
 import dev.millrace.verify.audit.AuditView;
 import dev.millrace.verify.audit.AuditView.Verdict;
 import dev.millrace.verify.audit.CollectionAudit;
@@ -17,8 +18,10 @@ import java.util.stream.Stream;
 final class AuditViews {
   private final AuditView audit;
   private final AuditWording wording;
+  private final Disclosure shown;
 
-  AuditViews(AuditView audit, Instant now) {
+  AuditViews(AuditView audit, Instant now, Disclosure shown) {
+    this.shown = shown;
     this.audit = audit;
     this.wording = new AuditWording(audit, now);
   }
@@ -31,7 +34,7 @@ final class AuditViews {
     return new AuditInfo(
         Views.word(audit.state()),
         wording.ofAll(),
-        audit.error(),
+        shown.error(audit.error()),
         Views.word(verdicts.min(Comparator.naturalOrder()).orElse(Verdict.UNCHECKED)),
         audit.differing(),
         audit.missingValueCount(),
@@ -49,9 +52,8 @@ final class AuditViews {
    *
    * @param search a part of the collections' names; empty for all
    * @param limit the length of each list
-   * @param fields whether the request may see names of fields
    */
-  AuditInfo.Details details(String search, int limit, boolean fields) {
+  AuditInfo.Details details(String search, int limit) {
     String part = search.toLowerCase(Locale.ROOT);
     List<AuditView.Collection> matching =
         audit.collections().stream()
@@ -62,9 +64,9 @@ final class AuditViews {
         summary(false),
         matching.size(),
         matching.stream().limit(limit).map(this::collection).toList(),
-        !fields,
-        rows(matching, CollectionAudit::differences, limit, fields),
-        rows(matching, CollectionAudit::repaired, limit, fields));
+        shown == Disclosure.PUBLIC,
+        rows(matching, CollectionAudit::differences, limit),
+        rows(matching, CollectionAudit::repaired, limit));
   }
 
   private AuditInfo.Collection collection(AuditView.Collection collection) {
@@ -73,7 +75,7 @@ final class AuditViews {
         collection.namespace().toString(),
         Views.word(collection.verdict()),
         wording.of(collection),
-        collection.detail(),
+        detail(collection),
         collection.checked().map(Views::toSecond),
         collection.differing(),
         collection.missingValueCount(),
@@ -81,14 +83,23 @@ final class AuditViews {
         pass.map(it -> it.tally().rows()));
   }
 
+  /** A detail is either an error or Millrace's own advice, which names no row. */
+  private String detail(AuditView.Collection collection) {
+    String detail = collection.detail();
+    boolean isAdvice =
+        collection.verdict() == Verdict.DECISION
+            || Stream.of(RepairObstacle.Kind.values())
+                .anyMatch(it -> detail.startsWith(it.advice()));
+    return isAdvice ? detail : shown.error(detail);
+  }
+
   private record Line(AuditView.Collection collection, ConfirmedDifference row) {}
 
   /** Lists the differing or repaired rows of these collections, newest first. */
-  private static List<AuditInfo.Row> rows(
+  private List<AuditInfo.Row> rows(
       List<AuditView.Collection> collections,
       Function<CollectionAudit, List<ConfirmedDifference>> rowsOf,
-      int limit,
-      boolean fields) {
+      int limit) {
     Stream<Line> lines =
         collections.stream()
             .flatMap(it ->
@@ -96,16 +107,16 @@ final class AuditViews {
     return lines
         .sorted(Comparator.comparing(it -> it.row().found(), Comparator.reverseOrder()))
         .limit(limit)
-        .map(it -> row(it, fields))
+        .map(this::row)
         .toList();
   }
 
-  private static AuditInfo.Row row(Line line, boolean fields) {
+  private AuditInfo.Row row(Line line) {
     return new AuditInfo.Row(
         line.collection().namespace().toString(),
-        line.row().key(),
+        shown.ofDocument(line.row().key()),
         Views.word(line.row().how()),
         Views.toSecond(line.row().found()),
-        fields ? Optional.of(line.row().fields()) : Optional.empty());
+        shown.ofDocument(line.row().fields()));
   }
 }

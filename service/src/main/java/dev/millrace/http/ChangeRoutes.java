@@ -47,7 +47,7 @@ record ChangeRoutes(ControlOptions control, SlowRequests requests) {
 
   private void guard(Context context) {
     Optional<ApiResponse> refusal =
-        WriteGuard.refusal(context, control).or(() -> BodyLimit.read(context));
+        TokenGuard.refusal(context, control).or(() -> BodyLimit.read(context));
     if (refusal.isPresent()) {
       Json.answer(context, refusal.get());
       context.skipRemainingHandlers();

@@ -1,7 +1,5 @@
 package dev.millrace.http;
 
-import static dev.millrace.http.DocumentGuard.isThisMachine;
-
 import dev.millrace.api.InstanceInfo;
 import dev.millrace.client.InstanceRelay;
 import dev.millrace.client.RunningInstance;
@@ -17,6 +15,7 @@ import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * The routes for Kubernetes and load balancers, which do not know the leader. {@code
@@ -31,9 +30,13 @@ final class ClusterRoutes implements AutoCloseable {
           "Cache-Control",
           "Content-Security-Policy",
           "Content-Type",
+          Disclosure.HEADER,
           "Referrer-Policy",
           "WWW-Authenticate",
           "X-Content-Type-Options");
+
+  private static final Pattern THIS_MACHINE =
+      Pattern.compile("(?i)(localhost|127(\\.\\d+){3}|\\[[0:]+1])(:\\d+)?");
 
   private final Instance instance;
   private final boolean isOnLoopback;
@@ -129,6 +132,10 @@ final class ClusterRoutes implements AutoCloseable {
     boolean isPrivate = isOnLoopback || isThisMachine(address.getAuthority());
     return !isPrivate
         || (isThisMachine(context.ip()) && isThisMachine(String.valueOf(context.header("Host"))));
+  }
+
+  private static boolean isThisMachine(String host) {
+    return THIS_MACHINE.matcher(host).matches();
   }
 
   /** Forwards the request without blocking a thread, because the leader may be this server. */

@@ -94,7 +94,7 @@ final class CollectionRows {
    *
    * @param search text that their names must contain, ignoring case
    */
-  SnapshotInfo.Page page(String search, Order order, int from, int limit) {
+  SnapshotInfo.Page page(String search, Order order, int from, int limit, Disclosure shown) {
     Set<Namespace> all = new HashSet<>(snapshots.keySet());
     all.addAll(activity.keySet());
     deadLetters.ifPresent(counts -> all.addAll(counts.keySet()));
@@ -109,7 +109,7 @@ final class CollectionRows {
         all.size(),
         matching.size(),
         Math.min(from, matching.size()),
-        matching.stream().skip(from).limit(limit).map(this::view).toList());
+        matching.stream().skip(from).limit(limit).map(it -> view(it, shown)).toList());
   }
 
   private Row row(Namespace collection) {
@@ -121,12 +121,12 @@ final class CollectionRows {
         deadLetters.orElse(Map.of()).getOrDefault(collection, 0L));
   }
 
-  private SnapshotInfo.Row view(Row row) {
+  private SnapshotInfo.Row view(Row row, Disclosure shown) {
     CopyView.Collection snapshot = row.snapshot();
     return new SnapshotInfo.Row(
         snapshot == null
             ? CopyViews.withoutSnapshot(row.name())
-            : CopyViews.collection(snapshot, row.age()),
+            : CopyViews.collection(snapshot, row.age(), shown),
         row.changes(),
         Optional.ofNullable(row.activity()).map(it -> Views.toSecond(it.last())),
         deadLetters.map(known -> row.deadLetters()),

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 /**
  * The settings and services for HTTP requests that change something.
  *
- * @param token the configured token, which a change requires
+ * @param token the configured token
  * @param reload reloads the configuration
  * @param timeout how long a response waits for the requested change to be stored
  * @param countTimeout how long the list of collections waits for a target to count dead letters

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The HTTP server: health checks, metrics, the API and the web page. Requests that change something
- * require the token.
+ * require the token, and so does all that an answer takes from documents ({@link Disclosure}).
  */
 public final class ControlServer implements AutoCloseable {
   private static final int UNAVAILABLE = 503;
@@ -39,7 +39,7 @@ public final class ControlServer implements AutoCloseable {
   private final SlowRequests requests;
   private final ChangeRoutes writes;
   private final DeadLetterRoutes deadLetters;
-  private final AuditRoutes audits;
+  private final ControlOptions control;
   private final ChartHistory charts;
   private final PageRoutes pages;
   private final ClusterRoutes cluster;
@@ -58,12 +58,11 @@ public final class ControlServer implements AutoCloseable {
     this.listener = listener;
     this.instance = instance;
     this.pipelines = pipelines;
+    this.control = control;
     this.health = new Health(probes, System::nanoTime);
     this.requests = new SlowRequests(control.timeout());
     this.writes = new ChangeRoutes(control, requests);
-    DocumentGuard documents = new DocumentGuard(control.token(), listener.isOnLoopback());
-    this.deadLetters = new DeadLetterRoutes(requests, documents);
-    this.audits = new AuditRoutes(documents);
+    this.deadLetters = new DeadLetterRoutes(requests, control);
     this.charts = new ChartHistory(this.pipelines, control.state());
     this.pages = new PageRoutes(charts, control);
     this.cluster = new ClusterRoutes(instance, listener);
@@ -108,6 +107,7 @@ public final class ControlServer implements AutoCloseable {
     if (listener.https().isPresent()) {
       config.routes.before(Https::refusePlain);
     }
+    config.routes.before("/api/*", context -> TokenGuard.disclose(context, control));
     config.routes.get("/health", this::health);
     config.routes.get(
         "/health/live", context -> Json.answer(context, new InstanceInfo.Health("UP")));
@@ -120,7 +120,7 @@ public final class ControlServer implements AutoCloseable {
     writes.addTo(ofPipelines);
     requests.addTo(config.routes);
     deadLetters.addTo(ofPipelines);
-    audits.addTo(ofPipelines);
+    AuditRoutes.addTo(ofPipelines);
     pages.addTo(ofPipelines);
     cluster.addTo(config.routes);
     PageFiles.addTo(config.routes);
@@ -148,7 +148,9 @@ public final class ControlServer implements AutoCloseable {
    */
   private void pipelines(Context context) {
     boolean all = !"none".equals(context.queryParam("collections"));
-    Json.answer(context, pipelines.stream().map(it -> Views.pipeline(it, all, instance)).toList());
+    Disclosure shown = Disclosure.of(context);
+    Json.answer(
+        context, pipelines.stream().map(it -> Views.pipeline(it, all, instance, shown)).toList());
   }
 
   private void configuration(Context context) {

@@ -21,15 +21,15 @@ final class CopyViews {
   /**
    * @param collections whether to list the individual collections
    */
-  static SnapshotInfo of(PipelineHandle pipeline, boolean collections) {
+  static SnapshotInfo of(PipelineHandle pipeline, boolean collections, Disclosure shown) {
     CopyView copy = pipeline.copy();
     return new SnapshotInfo(
         copy.active(),
         copy.listed(),
-        collections ? collections(copy, pipeline.metrics().ages()) : List.of(),
+        collections ? collections(copy, pipeline.metrics().ages(), shown) : List.of(),
         Optional.of(summary(copy.collections(), !pipeline.isCopyUnknown())),
         Optional.of(commit(copy.commit())),
-        copy.waitingFor(),
+        shown.waitingFor(copy.waitingFor()),
         Optional.of(edits(copy.edits())),
         Views.known(pipeline.metrics().historyLeftSeconds()),
         progress(copy));
@@ -61,9 +61,9 @@ final class CopyViews {
   }
 
   private static List<SnapshotInfo.Collection> collections(
-      CopyView copy, Map<Namespace, TableAge> ages) {
+      CopyView copy, Map<Namespace, TableAge> ages, Disclosure shown) {
     return copy.collections().stream()
-        .map(it -> collection(it, ages.getOrDefault(it.namespace(), TableAge.UNKNOWN)))
+        .map(it -> collection(it, ages.getOrDefault(it.namespace(), TableAge.UNKNOWN), shown))
         .toList();
   }
 
@@ -92,11 +92,12 @@ final class CopyViews {
         Optional.empty());
   }
 
-  static SnapshotInfo.Collection collection(CopyView.Collection collection, TableAge age) {
+  static SnapshotInfo.Collection collection(
+      CopyView.Collection collection, TableAge age, Disclosure shown) {
     return new SnapshotInfo.Collection(
         collection.namespace().toString(),
         Views.word(collection.status()),
-        collection.reason(),
+        shown.reason(collection),
         collection.copied(),
         Views.known(collection.estimated()),
         collection.ranges(),

@@ -30,13 +30,13 @@ final class DeadLetterRoutes implements AutoCloseable {
   private static final int SHOWN = 20;
 
   private final SlowRequests requests;
-  private final DocumentGuard guard;
+  private final ControlOptions control;
   private final ExecutorService threads =
       Executors.newFixedThreadPool(
           THREADS, Thread.ofPlatform().daemon().name("millrace-letters-", 1).factory());
 
-  DeadLetterRoutes(SlowRequests requests, DocumentGuard guard) {
-    this.guard = guard;
+  DeadLetterRoutes(SlowRequests requests, ControlOptions control) {
+    this.control = control;
     this.requests = requests;
   }
 
@@ -50,12 +50,18 @@ final class DeadLetterRoutes implements AutoCloseable {
   private CompletableFuture<Object> list(Context context, PipelineHandle pipeline) {
     DeadLetterRequest request =
         DeadLetterRequest.ofQuery(context, pipeline.config(), DEFAULT_LIMIT);
+    Disclosure shown = Disclosure.of(context);
+    // The answers to such queries would let a caller guess the _ids.
+    boolean namesId = request.filter().id().isPresent() || request.after().isPresent();
+    if (namesId && shown == Disclosure.PUBLIC) {
+      return CompletableFuture.completedFuture(TokenGuard.documentRefusal(context, control));
+    }
     if ("newest".equals(context.queryParam("order"))) {
       // Omit the total. The web page polls this route, and a target that keeps dead letters as
       // messages must read them all to count them.
       return withStore(
           pipeline,
-          store -> page(Optional.empty(), store.newest(request.limit()), Optional.empty()));
+          store -> page(Optional.empty(), store.newest(request.limit()), Optional.empty(), shown));
     }
     return withStore(
         pipeline,
@@ -63,17 +69,21 @@ final class DeadLetterRoutes implements AutoCloseable {
           long count = store.count(request.filter());
           List<DeadLetter> deadLetters =
               store.page(request.filter(), request.after(), request.limit());
-          return page(Optional.of(count), deadLetters, next(deadLetters, request));
+          return page(Optional.of(count), deadLetters, next(deadLetters, request), shown);
         });
   }
 
-  /** Omits the documents, because lists can be read without a token. */
+  /** Omits the documents, which can be large. {@code next} contains an {@code _id}. */
   private static Page page(
-      Optional<Long> count, List<DeadLetter> deadLetters, Optional<String> next) {
+      Optional<Long> count, List<DeadLetter> deadLetters, Optional<String> next, Disclosure shown) {
     return new Page(
         count,
-        deadLetters.stream().map(it -> DeadLetterInfo.of(it.withoutDocument())).toList(),
-        next);
+        deadLetters.stream()
+            .map(it -> DeadLetterInfo.of(it.withoutDocument()))
+            .map(it ->
+                shown == Disclosure.ALL ? it : it.anonymous(shown.message(it.code(), it.reason())))
+            .toList(),
+        next.flatMap(shown::ofDocument));
   }
 
   private static Optional<String> next(List<DeadLetter> page, DeadLetterRequest request) {
@@ -84,9 +94,8 @@ final class DeadLetterRoutes implements AutoCloseable {
 
   /** Returns one dead letter, with its document if the target stores that. */
   private CompletableFuture<Object> document(Context context, PipelineHandle pipeline) {
-    Optional<ApiResponse> refusal = guard.refusal(context);
-    if (refusal.isPresent()) {
-      return CompletableFuture.completedFuture(refusal.get());
+    if (Disclosure.of(context) == Disclosure.PUBLIC) {
+      return CompletableFuture.completedFuture(TokenGuard.documentRefusal(context, control));
     }
     DeadLetterFilter filter =
         DeadLetterRequest.ofQuery(context, pipeline.config(), DEFAULT_LIMIT).filter();

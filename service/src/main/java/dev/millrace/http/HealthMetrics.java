@@ -51,7 +51,8 @@ final class HealthMetrics {
   synchronized void refresh() {
     List<MultiGauge.Row<?>> rows = new ArrayList<>();
     for (PipelineHandle one : pipelines) {
-      String verdict = Views.health(one, instance).map(HealthInfo::verdict).orElse("");
+      String verdict =
+          Views.health(one, instance, Disclosure.PUBLIC).map(HealthInfo::verdict).orElse("");
       for (String each : VERDICTS) {
         rows.add(
             MultiGauge.Row.of(

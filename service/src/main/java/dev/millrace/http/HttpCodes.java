@@ -48,8 +48,8 @@ public final class HttpCodes implements CodeSection {
         new Code(
             "MR-HTTP-TOKEN",
             Reaction.REFUSES,
-            "The token is missing or wrong.",
-            "Use the token that the instance was started with."),
+            "The token is missing or wrong. Changes require it, and so do documents and their `_id`s.",
+            "Use the token that the instance was started with, or else the one in its token file."),
         new Code(
             "MR-REQUEST",
             Reaction.REFUSES,

@@ -34,10 +34,20 @@ final class PageRoutes implements AutoCloseable {
 
   void addTo(PipelineRoutes routes) {
     routes.get("collections", (context, it) -> collections(context, it, routes.pipelines()));
-    routes.get("history", (context, it) -> Json.answer(context, Views.history(it)));
-    routes.get("notices", (context, it) -> Json.answer(context, Views.notices(it)));
+    routes.get(
+        "history",
+        (context, it) -> Json.answer(context, Views.history(it, Disclosure.of(context))));
+    routes.get(
+        "notices",
+        (context, it) -> Json.answer(context, Views.notices(it, Disclosure.of(context))));
     routes.get("figures", this::chartData);
-    routes.get("verify", (context, it) -> Json.answer(context, verifications.status(it.config())));
+    routes.get("verify", this::verification);
+  }
+
+  private void verification(Context context, PipelineHandle pipeline) {
+    Verifications.Status status = verifications.status(pipeline.config());
+    Json.answer(
+        context, Disclosure.of(context) == Disclosure.ALL ? status.full() : status.summary());
   }
 
   private void chartData(Context context, PipelineHandle pipeline) {
@@ -58,6 +68,7 @@ final class PageRoutes implements AutoCloseable {
     String search = text(context, "search", "");
     int from = number(context, "from", 0, Integer.MAX_VALUE);
     int limit = number(context, "limit", DEFAULT_LIMIT, MAX_LIMIT);
+    Disclosure shown = Disclosure.of(context);
     context.future(() ->
         deadLetters
             .of(pipeline)
@@ -68,7 +79,8 @@ final class PageRoutes implements AutoCloseable {
                     pipeline.metrics().ages(),
                     it,
                     name -> following(name, hosts(pipeline), all)))
-            .thenAccept(rows -> Json.answer(context, rows.page(search, order.get(), from, limit))));
+            .thenAccept(
+                rows -> Json.answer(context, rows.page(search, order.get(), from, limit, shown))));
   }
 
   /** The names of the pipelines that replicate this collection or view of these hosts. */

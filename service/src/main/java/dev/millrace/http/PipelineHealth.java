@@ -55,20 +55,23 @@ final class PipelineHealth {
   private final PipelineState state;
   private final CopyView copy;
   private final Instant now;
+  private final Disclosure shown;
 
-  private PipelineHealth(PipelineHandle pipeline, Instant now) {
+  private PipelineHealth(PipelineHandle pipeline, Instant now, Disclosure shown) {
     this.pipeline = pipeline;
     this.state = pipeline.state();
     this.copy = pipeline.copy();
     this.now = now;
+    this.shown = shown;
   }
 
   /**
    * @param isFollower whether another instance is known to lead
    * @return empty on a follower, because only the leader can tell
    */
-  static Optional<HealthInfo> of(PipelineHandle pipeline, boolean isFollower, Instant now) {
-    PipelineHealth health = new PipelineHealth(pipeline, now);
+  static Optional<HealthInfo> of(
+      PipelineHandle pipeline, boolean isFollower, Instant now, Disclosure shown) {
+    PipelineHealth health = new PipelineHealth(pipeline, now, shown);
     return isFollower && health.state instanceof PipelineState.Waiting
         ? Optional.empty()
         : Optional.of(health.verdict());
@@ -106,7 +109,7 @@ final class PipelineHealth {
 
   private Optional<HealthInfo> stoppedByError() {
     return state instanceof PipelineState.Stopped
-        ? found(NEEDS_YOU, state.detail(), state.advice())
+        ? found(NEEDS_YOU, shown.detail(state), state.advice())
         : Optional.empty();
   }
 
@@ -127,16 +130,16 @@ final class PipelineHealth {
   }
 
   private Optional<HealthInfo> stoppedOnRequest() {
-    return pipeline.requestedStop().map(PipelineHealth::describe);
+    return pipeline.requestedStop().map(this::describe);
   }
 
-  private static HealthInfo describe(RequestedStop stop) {
+  private HealthInfo describe(RequestedStop stop) {
     String reason = "stopped on request at " + stop.time();
     return stop.storeError()
         .map(why ->
             new HealthInfo(
                 BEHIND,
-                "%s, but the stop is not stored (%s)".formatted(reason, why),
+                "%s, but the stop is not stored (%s)".formatted(reason, shown.error(why)),
                 "A restart of Millrace can end this stop. To store it, run `millrace stop` again. To continue, run `millrace start`."))
         .orElse(new HealthInfo(BEHIND, reason, "To continue, run `millrace start`."));
   }
@@ -162,9 +165,8 @@ final class PipelineHealth {
             || since.plus(LONG_OUTAGE).plusSeconds(intendedDelay()).isBefore(now);
     String reason =
         isRunning
-            ? "nothing was delivered since the error %s: %s"
-                .formatted(code, error.orElseThrow().message())
-            : state.detail();
+            ? "nothing was delivered since the error " + shown.error(error.orElseThrow())
+            : shown.detail(state);
     return found(
         needsPerson ? NEEDS_YOU : BEHIND,
         reason.isEmpty() ? state.name() : reason,
@@ -193,20 +195,20 @@ final class PipelineHealth {
     return blocked.stream().findFirst().map(it -> explained(it, andMore(blocked.size())));
   }
 
-  private static HealthInfo explained(CopyView.Collection blocked, String more) {
+  private HealthInfo explained(CopyView.Collection blocked, String more) {
     if (Blockage.of(blocked.reason()) == Blockage.PRIVATE) {
       return new HealthInfo(
           NEEDS_YOU,
           "%s is held back, because it would show private values%s"
               .formatted(blocked.namespace(), more),
-          blocked.reason() + ". Then run `millrace reload`");
+          shown.reason(blocked) + ". Then run `millrace reload`");
     }
     String what =
         (blocked.suspended()
                 ? "%s is suspended, and gets no changes"
                 : "the snapshot of %s is blocked")
             .formatted(blocked.namespace());
-    return new HealthInfo(NEEDS_YOU, what + more, blocked.reason());
+    return new HealthInfo(NEEDS_YOU, what + more, shown.reason(blocked));
   }
 
   /**
@@ -228,7 +230,7 @@ final class PipelineHealth {
                 NEEDS_YOU,
                 "the settings name %s, but it is left out%s"
                     .formatted(it.namespace(), andMore(leftOut.size())),
-                it.reason()));
+                shown.reason(it)));
   }
 
   private List<CopyView.Collection> collections(Predicate<CopyView.Collection> which) {
@@ -293,15 +295,13 @@ final class PipelineHealth {
     return pipeline
         .audit()
         .filter(it -> it.state() == AuditView.State.FAILING)
-        .map(it -> new HealthInfo(NEEDS_YOU, "the audit fails: " + it.error(), ""));
+        .map(it -> new HealthInfo(NEEDS_YOU, "the audit fails: " + shown.error(it.error()), ""));
   }
 
   private Optional<HealthInfo> silence() {
     return pipeline
         .silence()
-        .map(it ->
-            new HealthInfo(
-                BEHIND, it.code() + ": " + it.message(), Codes.action(it.code()).orElse("")));
+        .map(it -> new HealthInfo(BEHIND, shown.error(it), Codes.action(it.code()).orElse("")));
   }
 
   private long intendedDelay() {

@@ -38,14 +38,18 @@ final class SlowRequests {
    * @param work ends with a {@link ApiResponse}, or with a value to send as JSON
    */
   void answer(Context context, Supplier<? extends CompletableFuture<?>> work) {
-    context.future(() -> waitFor(context, UUID.randomUUID().toString(), start(work)));
+    Disclosure shown = Disclosure.of(context);
+    context.future(() -> waitFor(context, UUID.randomUUID().toString(), start(work, shown)));
   }
 
-  private static CompletableFuture<Object> start(Supplier<? extends CompletableFuture<?>> work) {
+  private static CompletableFuture<Object> start(
+      Supplier<? extends CompletableFuture<?>> work, Disclosure shown) {
     try {
-      return work.get().<Object>thenApply(result -> result).exceptionally(ApiResponse::of);
+      return work.get()
+          .<Object>thenApply(result -> result)
+          .exceptionally(e -> ApiResponse.of(e).as(shown));
     } catch (RuntimeException e) {
-      return CompletableFuture.completedFuture(ApiResponse.of(e));
+      return CompletableFuture.completedFuture(ApiResponse.of(e).as(shown));
     }
   }
 

@@ -14,10 +14,24 @@ public interface Verifications {
         }
 
         @Override
-        public VerificationInfo status(PipelineConfig pipeline) {
-          return VerificationInfo.withoutResult("none", "");
+        public Status status(PipelineConfig pipeline) {
+          return Status.NONE;
         }
       };
+
+  /**
+   * The progress or result of a verification.
+   *
+   * @param counts replaces the message for a request without the token. It must contain nothing
+   *     from a document, and no error text
+   */
+  record Status(VerificationInfo full, String counts) {
+    public static final Status NONE = new Status(VerificationInfo.withoutResult("none", ""), "");
+
+    VerificationInfo summary() {
+      return new VerificationInfo(full.state(), counts, full.differences(), full.equal());
+    }
+  }
 
   /**
    * Starts a verification, unless one is already running for this pipeline.
@@ -27,5 +41,5 @@ public interface Verifications {
   void start(PipelineConfig pipeline);
 
   /** Returns the status of the pipeline's latest verification. */
-  VerificationInfo status(PipelineConfig pipeline);
+  Status status(PipelineConfig pipeline);
 }

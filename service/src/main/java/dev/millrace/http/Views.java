@@ -13,6 +13,7 @@ import dev.millrace.internal.log.RemarkGroup;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Failure;
+import dev.millrace.model.Finding;
 import dev.millrace.model.Position;
 import dev.millrace.source.internal.views.ViewState;
 import dev.millrace.verify.MissingValueReport;
@@ -35,7 +36,7 @@ final class Views {
    * @param listsCollections whether to list the individual collections
    */
   static PipelineInfo pipeline(
-      PipelineHandle pipeline, boolean listsCollections, Instance instance) {
+      PipelineHandle pipeline, boolean listsCollections, Instance instance, Disclosure shown) {
     PipelineMetrics metrics = pipeline.metrics();
     // Present if the target has not answered for too long.
     Optional<Failure> targetTimeout = pipeline.silence();
@@ -48,7 +49,7 @@ final class Views {
         pipeline.state().name(),
         pipeline.since().toString(),
         targetTimeout.isPresent(),
-        targetTimeout.map(it -> it.code() + ": " + it.message()).orElse(pipeline.state().detail()),
+        targetTimeout.map(shown::error).orElse(shown.detail(pipeline.state())),
         targetTimeout.flatMap(it -> Codes.action(it.code())).orElse(pipeline.state().advice()),
         metrics.events(),
         metrics.bytesIn(),
@@ -61,31 +62,33 @@ final class Views {
         pipeline.queueBytes(),
         known(pipeline.ifRunning(pipeline::deadLetters)),
         new MissingValueReport(pipeline.missingValues()).entries(),
-        pipeline.postponedChanges().stream()
+        postponedChanges(pipeline, shown)
             .map(it -> new PipelineInfo.PostponedChange(it.code(), it.message()))
             .toList(),
         metrics.restarts(),
         metrics.retries(),
-        delivered.map(Position::data),
+        delivered.map(shown::position),
         delivered.map(it -> ClusterTime.iso(it.clusterTime())),
-        saved.map(Position::data),
+        saved.map(shown::position),
         saved.map(it -> ClusterTime.iso(it.clusterTime())),
         known(metrics.savedAgeSeconds()),
         metrics.saves(),
-        Optional.of(CopyViews.of(pipeline, listsCollections)),
-        pipeline.audit().map(it -> new AuditViews(it, Instant.now()).summary(listsCollections)),
+        Optional.of(CopyViews.of(pipeline, listsCollections, shown)),
+        pipeline
+            .audit()
+            .map(it -> new AuditViews(it, Instant.now(), shown).summary(listsCollections)),
         pipeline.views().stream().map(Views::liveView).toList(),
-        health(pipeline, instance),
+        health(pipeline, instance, shown),
         pipeline
             .requestedStop()
             .map(it -> new PipelineInfo.Stop(it.time().toString(), it.isStored())),
         LagCause.of(pipeline).info());
   }
 
-  static Optional<HealthInfo> health(PipelineHandle pipeline, Instance instance) {
+  static Optional<HealthInfo> health(PipelineHandle pipeline, Instance instance, Disclosure shown) {
     boolean isFollower =
         instance.cluster().get().filter(it -> it.role() == ClusterView.Role.FOLLOWER).isPresent();
-    return PipelineHealth.of(pipeline, isFollower, Instant.now());
+    return PipelineHealth.of(pipeline, isFollower, Instant.now(), shown);
   }
 
   private static PipelineInfo.View liveView(ViewState it) {
@@ -99,9 +102,18 @@ final class Views {
         it.cost().flatMap(ViewState.Cost::lastUpdate).map(Duration::toMillis));
   }
 
-  static List<NoticeInfo> notices(PipelineHandle pipeline) {
+  /** A change that has a code is blocked, and its message can quote the target's refusal. */
+  private static Stream<Finding> postponedChanges(PipelineHandle pipeline, Disclosure shown) {
+    return pipeline.postponedChanges().stream()
+        .map(it ->
+            shown == Disclosure.ALL || it.code().isEmpty()
+                ? it
+                : new Finding(it.level(), it.code(), shown.message(it.code(), it.message())));
+  }
+
+  static List<NoticeInfo> notices(PipelineHandle pipeline, Disclosure shown) {
     List<Remark> postponed =
-        pipeline.postponedChanges().stream().map(it -> Warning.from(it).message()).toList();
+        postponedChanges(pipeline, shown).map(it -> Warning.from(it).message()).toList();
     return Stream.concat(
             notices(NoticeInfo.POSTPONED_CHANGES, postponed),
             notices(
@@ -115,13 +127,13 @@ final class Views {
         .map(it -> new NoticeInfo(it.text(), it.headings(), it.rows(), it.shortText(), list));
   }
 
-  static List<InterruptionInfo> history(PipelineHandle pipeline) {
+  static List<InterruptionInfo> history(PipelineHandle pipeline, Disclosure shown) {
     return pipeline.metrics().interruptions().stream()
         .map(it ->
             new InterruptionInfo(
                 word(it.kind()),
                 it.code(),
-                it.message(),
+                it.code().isEmpty() ? it.message() : shown.message(it.code(), it.message()),
                 toSecond(it.first()),
                 toSecond(it.last()),
                 it.count(),

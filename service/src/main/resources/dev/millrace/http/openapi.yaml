@@ -3,8 +3,10 @@ info:
   title: Millrace
   version: "1"
   description: >-
-    Shows and controls the pipelines of one instance. Reading needs no token. Every POST needs the header
+    Shows and controls the pipelines of one instance. Every POST needs the header
     `Authorization: Bearer TOKEN` with `http.token` or `HTTP_TOKEN` of the instance, or else the content of its token file.
+    Without it, a GET returns states, counts and positions, but no document, `_id` or error message that could quote one.
+    The response header `Millrace-Token` is then `missing`, and otherwise `accepted`.
 paths:
   /:
     get:
@@ -102,7 +104,7 @@ paths:
         "200": {description: JSON}
   /api/access:
     get:
-      summary: Which token a change requires
+      summary: Which token changes and documents require
       parameters:
         - {name: challenge, in: query, schema: {type: string}, description: "a random text; commands on the instance's machine get a `proof` that it wrote the file"}
       responses:
@@ -223,7 +225,8 @@ paths:
   /api/pipelines/{name}/audit:
     parameters: [{$ref: "#/components/parameters/pipeline"}]
     get:
-      summary: What the audit knows of each collection, and the rows that differ; names of fields require the token, if there is one
+      summary: What the audit knows of each collection, and the rows that differ; their `_id`s and the names of their fields require the token
+      security: [{token: []}, {}]
       parameters:
         - {name: search, in: query, schema: {type: string}, description: "a part of the collections' names"}
         - {name: limit, in: query, schema: {type: integer, maximum: 10000, default: 100}, description: "the length of each list"}
@@ -284,7 +287,8 @@ paths:
   /api/pipelines/{name}/deadletters:
     parameters: [{$ref: "#/components/parameters/pipeline"}]
     get:
-      summary: Documents that the target rejected
+      summary: Documents that the target rejected; `id`, `after`, `next` and the target's reason require the token
+      security: [{token: []}, {}]
       parameters:
         - {name: collection, in: query, schema: {type: string}, description: "of this collection"}
         - {name: id, in: query, schema: {type: string}, description: "of this document"}
@@ -297,8 +301,8 @@ paths:
   /api/pipelines/{name}/deadletters/document:
     parameters: [{$ref: "#/components/parameters/pipeline"}]
     get:
-      summary: One dead letter with its document; requires the token if one is configured
-      security: [{token: []}, {}]
+      summary: One dead letter with its document
+      security: [{token: []}]
       parameters:
         - {name: collection, in: query, schema: {type: string}, description: "required"}
         - {name: id, in: query, schema: {type: string}, description: "required"}

@@ -5,6 +5,7 @@ import { $, make, setChildren, setMessage, setText, setTone } from "./page/dom.j
 import { ago, clock, count, counted } from "./page/format.js";
 import { stateOf, verdictOf, VERDICTS } from "./page/health.js";
 import { Pipeline } from "./page/pipeline.js";
+import { askForToken, knownToken } from "./page/token.js";
 
 /** More pipelines than this begin as a list, one line each. */
 const MOST_OPEN = 2;
@@ -71,6 +72,7 @@ const show = ([all, instance, cluster]) => {
   document.body.classList.remove("stale");
   setText($("#instance"), `Version ${instance.millrace} at ${instance.address}, started ${ago(instance.started)}`);
   $("#instance").title = "Started " + clock(Date.parse(instance.started));
+  $("#unlock").hidden = knownToken() !== null;
   showCluster(cluster);
   showPipelines(all);
   const worst = VERDICTS.find(it => all.some(p => verdictOf(p) === it)), n = all.filter(p => verdictOf(p) === worst).length;
@@ -95,5 +97,6 @@ const polls = [
 setText($("#zone"), "Times are in the time zone " + new Intl.DateTimeFormat("en").resolvedOptions().timeZone + ".");
 $("#overview input").addEventListener("input", filter);
 const look = () => polls.forEach(poll => poll.ifOlderThan(0));
+$("#unlock").addEventListener("click", () => askForToken().then(look));
 look();
 setInterval(look, 1000);

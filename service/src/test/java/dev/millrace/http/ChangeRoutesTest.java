@@ -394,7 +394,9 @@ class ChangeRoutesTest {
   private String get(String path) throws IOException, InterruptedException {
     return client
         .send(
-            HttpRequest.newBuilder(URI.create(listener.url() + path)).build(),
+            HttpRequest.newBuilder(URI.create(listener.url() + path))
+                .header("Authorization", "Bearer " + TOKEN)
+                .build(),
             HttpResponse.BodyHandlers.ofString())
         .body();
   }

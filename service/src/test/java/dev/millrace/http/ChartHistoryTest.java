@@ -41,7 +41,8 @@ class ChartHistoryTest {
 
   private JsonNode api() {
     return ApiJson.MAPPER.valueToTree(
-        Views.pipeline(pipeline, false, new Instance("id", "1", Instant.EPOCH, "")));
+        Views.pipeline(
+            pipeline, false, new Instance("id", "1", Instant.EPOCH, ""), Disclosure.ALL));
   }
 
   /** The newest value of a chart, as a process that starts later shows it. */

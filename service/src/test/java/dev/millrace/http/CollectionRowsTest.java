@@ -24,7 +24,9 @@ class CollectionRowsTest {
         Map.of(USERS, new CollectionActivity(5, AT), EVENTS, new CollectionActivity(9, AT));
     CollectionRows rows =
         new CollectionRows(FakePipeline.someCopied(), changes, Map.of(), letters, any -> List.of());
-    return ApiJson.MAPPER.valueToTree(rows.page(search, order, 0, 3)).get("collections");
+    return ApiJson.MAPPER
+        .valueToTree(rows.page(search, order, 0, 3, Disclosure.ALL))
+        .get("collections");
   }
 
   private static List<String> names(Order order) {
@@ -43,7 +45,7 @@ class CollectionRowsTest {
         new CollectionRows(
             FakePipeline.someCopied(), Map.of(), ages, Optional.empty(), any -> List.of());
 
-    assertThat(rows.page("", CollectionRows.Order.AGE, 0, 3).collections())
+    assertThat(rows.page("", CollectionRows.Order.AGE, 0, 3, Disclosure.ALL).collections())
         .map(it -> it.snapshot())
         .map(it ->
             "%s %s %s"

@@ -204,7 +204,7 @@ class ControlServerTest {
               .contains("\"lag_seconds\":0")
               .contains("\"position\":\"" + Hand.AT + "\"")
               .contains("\"saved_position\":\"" + Hand.AT + "\"")
-              .contains("MR-TEST: <b>no more</b>");
+              .contains("MR-TEST: " + Disclosure.NEEDS_TOKEN);
         });
     assertThat(get("api/instance").body())
         .isEqualTo(

@@ -158,15 +158,13 @@ class DeadLetterRoutesTest {
   }
 
   @Test
-  void withoutATokenOnlyANameOfThisMachineGetsDocuments() throws Exception {
+  void anInstanceWithoutAnyTokenShowsNoDocument() throws Exception {
     letters.add(withDocument());
     server.close();
     try (Listener open = Listener.bind(new HttpConfig("127.0.0.1", 0))) {
       serve(open, Optional.empty(), Patience.LIMIT);
-      assertThat(document(open, "Host: localhost:3000")).contains("XX01");
-      assertThat(document(open, "Host: [::1]")).contains("XX01");
-      assertThat(document(open, "Host: 127.0.0.1.example"))
-          .contains(" 403 ")
+      assertThat(document(open, "Host: localhost:3000"))
+          .contains(" 401 ", "set HTTP_TOKEN")
           .doesNotContain("XX01");
     }
   }
@@ -336,7 +334,9 @@ class DeadLetterRoutesTest {
 
   private String get(String query) throws Exception {
     return client
-        .send(HttpRequest.newBuilder(uri(query)).build(), HttpResponse.BodyHandlers.ofString())
+        .send(
+            HttpRequest.newBuilder(uri(query)).header("Authorization", "Bearer " + TOKEN).build(),
+            HttpResponse.BodyHandlers.ofString())
         .body();
   }
 

@@ -7,7 +7,9 @@ import dev.millrace.api.ApiRequest;
 import dev.millrace.cli.Ran;
 import dev.millrace.client.RunningInstance;
 import dev.millrace.config.HttpConfig;
+import dev.millrace.engine.PipelineState;
 import dev.millrace.lab.TcpProxy;
+import dev.millrace.model.Failure;
 import dev.millrace.testing.Patience;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -34,7 +36,8 @@ class GeneratedTokenTest {
   private final List<AutoCloseable> opened = new ArrayList<>();
   @TempDir Path folder;
 
-  private record Started(int port, GeneratedToken generated, FakeReload reload) {
+  private record Started(
+      int port, GeneratedToken generated, FakeReload reload, FakePipeline pipeline) {
     Path file() {
       return generated.file().orElseThrow();
     }
@@ -48,6 +51,7 @@ class GeneratedTokenTest {
     Listener listener = Listener.bind(new HttpConfig("127.0.0.1", 0));
     GeneratedToken token = new GeneratedToken(List.of(folders), listener.address());
     FakeReload reload = new FakeReload();
+    FakePipeline pipeline = new FakePipeline("p", "orders");
     opened.add(
         ControlServer.start(
             listener,
@@ -58,11 +62,11 @@ class GeneratedTokenTest {
                 listener.address(),
                 Optional::empty,
                 new FakeConfiguration(() -> folder.resolve("m.yaml"))),
-            List.of(new FakePipeline("p", "orders")),
+            List.of(pipeline),
             Map.of(),
             new ControlOptions(Optional.empty(), reload, Patience.LIMIT).with(token)));
     opened.add(listener);
-    return new Started(URI.create(listener.url()).getPort(), token, reload);
+    return new Started(URI.create(listener.url()).getPort(), token, reload, pipeline);
   }
 
   @AfterEach
@@ -122,6 +126,17 @@ class GeneratedTokenTest {
             send(instance, "POST", "/api/reload", Files.readString(instance.file()).strip())
                 .statusCode())
         .isEqualTo(200);
+  }
+
+  @Test
+  void statusShowsTheWholeErrorOnlyWhereItMaySendTheToken() throws IOException {
+    Started instance = start(folder);
+    instance.pipeline().state =
+        new PipelineState.Stopped(new Failure.Fatal("MR-TEST", "document bo-smith is rejected"));
+    assertThat(run("status", instance.port()).out()).contains("bo-smith");
+    try (TcpProxy proxy = TcpProxy.to("127.0.0.1", instance.port())) {
+      assertThat(run("status", proxy.port()).out()).contains("MR-TEST").doesNotContain("bo-smith");
+    }
   }
 
   @Test

@@ -30,10 +30,14 @@ abstract class PageDeadLetterCases extends PageFixture {
     browser.open(listener.url());
     sees("Dead letters: 1");
     browser.click("Dead letters: 1");
+    sees("hidden _id");
+    assertThat(browser.text()).doesNotContain("total_positive");
+    browser.click("Show the _ids and reasons");
+    confirmWithToken("wrong", "Show");
+    sees("The token is wrong");
+    confirmWithToken(TOKEN, "Show");
     sees("violates check constraint total_positive");
     browser.click("Document");
-    sees("requires the token");
-    confirmWithToken(TOKEN, "Show");
     sees(EVIL);
     browser.run("document.querySelectorAll('details').forEach(d => d.open = true)");
     assertThat(browser.text()).doesNotContainPattern("\\d\\dT\\d\\d:");
@@ -52,7 +56,7 @@ abstract class PageDeadLetterCases extends PageFixture {
     browser.open(listener.url());
     sees("Dead letters: 3");
     browser.click("Dead letters: 3");
-    sees("total_positive");
+    sees("hidden _id");
     browser.click(replay);
     confirmWithToken(TOKEN, "Replay all");
     seesBeside(replay, "result bad: Replay all: 0 of 3 accepted");

@@ -22,16 +22,16 @@ abstract class PageDetailCases extends PageFixture {
   }
 
   @Test
-  void theAuditNamesARowToAnyoneAndItsFieldsOnlyWithTheToken() {
+  void theAuditNamesARowAndItsFieldsOnlyWithTheToken() {
     shop.audit = auditWithADifference();
     browser.open(listener.url());
     sees("Audit: 1 row differs from the source; 1 of 2 collections equal to the source");
     sees("equal to the source, checked 3 hours ago");
-    sees(EVIL);
-    assertThat(browser.text()).doesNotContain("salary");
-    browser.click("Show the fields");
+    assertThat(browser.text()).doesNotContain("salary", EVIL);
+    browser.click("Show the _ids and fields");
     confirmWithToken(TOKEN, "Show");
     sees("salary");
+    sees(EVIL);
   }
 
   @Test

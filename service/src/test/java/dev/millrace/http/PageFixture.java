@@ -109,6 +109,15 @@ abstract class PageFixture {
     await().untilAsserted(() -> assertThat(browser.text()).contains(text));
   }
 
+  /** Opens the page, and enters the token as a user does. */
+  void openWithToken() {
+    browser.open(listener.url());
+    sees("Enter the token");
+    browser.click("Enter the token");
+    confirmWithToken(TOKEN, "Show");
+    await().untilAsserted(() -> assertThat(browser.text()).doesNotContain("Enter the token"));
+  }
+
   void confirmWithToken(String token, String button) {
     browser.run("document.querySelector('#confirm input').focus()");
     browser.type(token);

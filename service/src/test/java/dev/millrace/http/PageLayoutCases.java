@@ -30,7 +30,7 @@ abstract class PageLayoutCases extends PageFixture {
     }
     String names =
         "[...document.querySelectorAll('.pipeline:not([hidden]) h2 .name')].map(it => it.innerText)";
-    browser.open(listener.url());
+    openWithToken();
     sees("30 pipelines: 1 failed, 29 running");
     sees("MR-TEST: " + EVIL);
     assertThat(browser.texts(names)).hasSize(30).startsWith("tenant_20", "shop");
@@ -65,11 +65,10 @@ abstract class PageLayoutCases extends PageFixture {
     shop.views = List.of(viewWithoutIndex());
     shop.missingValues =
         Map.of(new Namespace("shop", "orders"), Map.of("z".repeat(200), 5L, "a", 6L, "b", 7L));
-    browser.open(listener.url());
+    openWithToken();
     sees("Dead letters: 1");
     browser.click("Dead letters: 1");
     sees("total_positive");
-    browser.run("sessionStorage.setItem('millrace-token', '" + TOKEN + "')");
     browser.run("document.querySelectorAll('details').forEach(d => d.open = true)");
     sees("tenant_3");
     sees("--retype");

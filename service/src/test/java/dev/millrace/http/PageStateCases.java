@@ -57,9 +57,7 @@ abstract class PageStateCases extends PageFixture {
       Files.delete(state);
       Path file = generated.file().orElseThrow();
       browser.run("sessionStorage.setItem('millrace-token', 'of-the-last-start')");
-      browser.click("Restart: pipeline shop");
-      browser.click("Restart");
-      sees("Restart: the token is wrong");
+      await().until(() -> browser.run("sessionStorage.length").asInt() == 0);
       browser.click("Restart: pipeline shop");
       sees("the content of " + file);
       confirmWithToken(Files.readString(file).strip(), "Restart");
@@ -143,7 +141,7 @@ abstract class PageStateCases extends PageFixture {
 
     other.copy = FakePipeline.oneSuspended();
     seesVerdict("needs you", "c4192a");
-    sees("a trigger fails");
+    sees(Disclosure.NEEDS_TOKEN);
     sees("analytics needs you: shop.users is suspended");
     assertThat(
             browser.run("document.querySelector('#worst').getBoundingClientRect().bottom").asInt())
@@ -213,7 +211,7 @@ abstract class PageStateCases extends PageFixture {
               new PipelineState.Retrying(new Failure.Transient("MR-TEST", EVIL), Duration.ZERO));
     }
     shop.recorder().became(shop.state);
-    browser.open(listener.url());
+    openWithToken();
     sees("Errors and restarts");
     browser.run("document.querySelector('.history summary').click()");
     sees("MR-TEST: " + EVIL);

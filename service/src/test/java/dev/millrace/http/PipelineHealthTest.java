@@ -30,7 +30,8 @@ class PipelineHealthTest {
 
   private String verdictAfter(Duration inState) {
     HealthInfo it =
-        PipelineHealth.of(pipeline, false, pipeline.since().plus(inState)).orElseThrow();
+        PipelineHealth.of(pipeline, false, pipeline.since().plus(inState), Disclosure.ALL)
+            .orElseThrow();
     return it.verdict() + ": " + it.reason() + " " + it.advice();
   }
 
@@ -132,7 +133,7 @@ class PipelineHealthTest {
             .plus(PipelineHealth.LONG_OUTAGE)
             .plusSeconds(1);
     pipeline.recorder().became(retrying("MR-POSTGRES-FULL"));
-    assertThat(PipelineHealth.of(pipeline, false, later).orElseThrow().verdict())
+    assertThat(PipelineHealth.of(pipeline, false, later, Disclosure.ALL).orElseThrow().verdict())
         .isEqualTo("needs_you");
   }
 
@@ -180,7 +181,7 @@ class PipelineHealthTest {
   void onlyAFollowerHasNoVerdict() {
     pipeline.state = new PipelineState.Waiting("1 of 3 instances");
 
-    assertThat(PipelineHealth.of(pipeline, true, Instant.EPOCH)).isEmpty();
+    assertThat(PipelineHealth.of(pipeline, true, Instant.EPOCH, Disclosure.ALL)).isEmpty();
     assertThat(verdict()).startsWith("behind: 1 of 3 instances");
   }
 }

@@ -36,6 +36,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public final class Relay implements AutoCloseable {
   private static final Pattern PAGE = Pattern.compile("page at (http://\\S+/)");
+  private static final Pattern HTTP_TOKEN = Pattern.compile("http: \\{.*?token: ([^\\s,}]+)");
 
   // Waits for the end of its input, whose other end only this JVM holds: no Millrace outlives it.
   private static final String WATCHDOG =
@@ -52,6 +53,8 @@ public final class Relay implements AutoCloseable {
   private String heap = "-Xmx256m";
   private String wrap = "exec \"$@\"";
   private int runs;
+  private volatile int runOfToken;
+  private volatile String token = "none";
   private @Nullable Process process;
   private boolean inThisJvm;
   private @Nullable ProgramInThisJvm program;
@@ -263,11 +266,47 @@ public final class Relay implements AutoCloseable {
     return List.copyOf(get("api/pipelines").values());
   }
 
+  /** Reads the API with the token, so that the answer has error messages and exact positions. */
   public JsonNode get(String path) throws IOException, InterruptedException {
+    return get(path, token());
+  }
+
+  private JsonNode get(String path, String presented) throws IOException, InterruptedException {
     HttpRequest request =
-        HttpRequest.newBuilder(URI.create(page() + path)).timeout(Patience.LIMIT).build();
+        HttpRequest.newBuilder(URI.create(page() + path))
+            .header("Authorization", "Bearer " + presented)
+            .timeout(Patience.LIMIT)
+            .build();
     String body = HTTP.send(request, HttpResponse.BodyHandlers.ofString()).body();
     return JsonMapper.shared().readTree(body);
+  }
+
+  /** The token of its file or its variables, or else the generated one, if there is one. */
+  public String token() throws IOException, InterruptedException {
+    if (runOfToken != runs) {
+      String file = get("api/access", "none").path("file").asString("");
+      if (file.isEmpty()) {
+        token = configuredToken();
+      } else {
+        token = Files.readString(Path.of(file)).strip();
+        // A killed process leaves its file behind.
+        Path.of(file).toFile().deleteOnExit();
+      }
+      runOfToken = runs;
+    }
+    return token;
+  }
+
+  private String configuredToken() throws IOException {
+    for (String argument : arguments) {
+      if (argument.endsWith(".yaml") && Files.exists(Path.of(argument))) {
+        Matcher configured = HTTP_TOKEN.matcher(Files.readString(Path.of(argument)));
+        if (configured.find()) {
+          return configured.group(1);
+        }
+      }
+    }
+    return environment.getOrDefault("HTTP_TOKEN", "none");
   }
 
   /** What its API says of one pipeline; empty texts and zeros while it does not answer. */

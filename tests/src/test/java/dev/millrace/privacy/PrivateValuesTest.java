@@ -345,7 +345,10 @@ class PrivateValuesTest extends RelayFixture {
     }
     try (HttpClient client = HttpClient.newHttpClient()) {
       for (String path : paths) {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(relay.page() + path)).build();
+        HttpRequest request =
+            HttpRequest.newBuilder(URI.create(relay.page() + path))
+                .header("Authorization", "Bearer " + relay.token())
+                .build();
         outputs.put("/" + path, client.send(request, HttpResponse.BodyHandlers.ofString()).body());
       }
     }

@@ -14,7 +14,7 @@ final class DeadLetterText {
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("COLLECTION", "ID", "AT", "CODE", "REASON"));
     for (DeadLetterInfo it : deadLetters) {
-      String id = abbreviated(plain(it.id()));
+      String id = abbreviated(plain(it.id().orElse("")));
       rows.add(List.of(plain(it.collection()), id, it.at(), it.code(), plain(it.reason())));
     }
     return rows;

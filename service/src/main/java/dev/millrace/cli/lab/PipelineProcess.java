@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * {@code millrace run} in a process of its own, which can be killed. Ends with this JVM. The system
@@ -114,7 +115,8 @@ public final class PipelineProcess implements WatchedPipeline, AutoCloseable {
       return last;
     }
     new RunningInstance(address)
-        .pipelineInfos()
+        .pipelines(Optional.empty())
+        .map(RunningInstance::infos)
         .flatMap(all -> all.stream().map(this::status).reduce(PipelineStatus::waitingFor))
         .ifPresent(status -> last = status);
     return last;

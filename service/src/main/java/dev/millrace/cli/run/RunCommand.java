@@ -56,7 +56,7 @@ public final class RunCommand implements Callable<Integer> {
   private static final List<String> FOOTER_END =
       List.of(
           "  HTTP_PORT  Port of the web page, health checks and HTTP API on all interfaces; 0 uses a free port. Default: 3000.",
-          "  HTTP_TOKEN  Bearer token for HTTP requests that change something. Also used with a file that has no http.token. Default: a random one, in a file that only this user can read.",
+          "  HTTP_TOKEN  Bearer token for HTTP requests that change something, or that read documents, _ids and error messages. Also used with a file that has no http.token. Default: a random one, in a file that only this user can read.",
           "  HTTP_TLS_CERTIFICATE  PEM file with the certificate for HTTPS. Default: none, HTTP is not encrypted.",
           "  HTTP_TLS_KEY  PEM file with its key. Default: the file of the certificate.",
           "  HTTP_TLS_KEY_PASSWORD  Password of an encrypted key. Default: none.",

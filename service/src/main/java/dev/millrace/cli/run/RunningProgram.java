@@ -197,7 +197,7 @@ public final class RunningProgram implements AutoCloseable {
               file -> LOG.info("the token for commands and the web page is in {}", file),
               () ->
                   LOG.info(
-                      "the HTTP API is read-only, because no folder can keep a token file: set HTTP_TOKEN, or XDG_STATE_HOME to a writable folder"));
+                      "the HTTP API is read-only and shows no documents, because no folder can keep a token file: set HTTP_TOKEN, or XDG_STATE_HOME to a writable folder"));
     }
     return Optional.of(token);
   }

@@ -5,18 +5,21 @@ import dev.millrace.api.PipelineInfo;
 import dev.millrace.client.RunningInstance;
 import dev.millrace.internal.log.Remark;
 import dev.millrace.internal.log.RemarkGroup;
+import dev.millrace.settings.Secret;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Prints a pipeline's missing values and postponed changes, as its instance has grouped them. */
 record NoticeStatus(String pipeline, List<NoticeInfo> notices, Listing listing) {
 
-  static void print(PipelineInfo pipeline, RunningInstance instance, Listing listing) {
+  static void print(
+      PipelineInfo pipeline, RunningInstance instance, Optional<Secret> token, Listing listing) {
     if (pipeline.missingValues().isEmpty() && pipeline.postponedChanges().isEmpty()) {
       return;
     }
     NoticeStatus status =
-        new NoticeStatus(pipeline.name(), instance.notices(pipeline.name()), listing);
+        new NoticeStatus(pipeline.name(), instance.notices(pipeline.name(), token), listing);
     status.printList(
         NoticeInfo.MISSING_VALUES,
         "queries miss values",

@@ -138,7 +138,7 @@ public final class StatusCommand implements Callable<Integer> {
     }
     String name = options.hasAddresses() ? selected.getFirst().name() : pipelineOption.pipeline();
     // --json passes on what the instance sends, which can have fields that this version lacks.
-    Optional<JsonNode> answer = instance.pipelines();
+    Optional<JsonNode> answer = instance.pipelines(config.http().token());
     List<JsonNode> sent =
         answer.stream()
             .flatMap(JsonNode::valueStream)
@@ -163,7 +163,7 @@ public final class StatusCommand implements Callable<Integer> {
         pipeline.copy().ifPresent(it -> copies.print(pipeline, it));
         pipeline.audit().ifPresent(it -> AuditStatus.print(pipeline.name(), it, listing));
         printDeadLetters(pipeline);
-        NoticeStatus.print(pipeline, instance, listing);
+        NoticeStatus.print(pipeline, instance, config.http().token(), listing);
         if (pipeline.state().equals("running") && !pipeline.targetSilent()) {
           selected.stream()
               .filter(it -> it.name().equals(pipeline.name()))

@@ -31,6 +31,7 @@ import java.util.function.Function;
 public final class BackgroundVerifications implements Verifications {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final String RUNNING = "running";
+  private static final String INTERRUPTED = "Comparison was interrupted.";
 
   /**
    * The memory for one comparison: a page each of source and target, a reply of the change stream,
@@ -41,7 +42,7 @@ public final class BackgroundVerifications implements Verifications {
   private final MillraceConfig config;
   private final Function<PipelineConfig, ScanLimiter> limiters;
   private final MemoryBudget budget;
-  private final Map<String, VerificationInfo> last = new ConcurrentHashMap<>();
+  private final Map<String, Status> last = new ConcurrentHashMap<>();
 
   /** The pipelines that are being compared. */
   private final Set<String> running = ConcurrentHashMap.newKeySet();
@@ -65,7 +66,7 @@ public final class BackgroundVerifications implements Verifications {
     if (!running.add(pipeline.name())) {
       return;
     }
-    last.put(pipeline.name(), withoutResult(RUNNING, "Comparison started."));
+    last.put(pipeline.name(), progress("Comparison started."));
     Thread.ofPlatform()
         .daemon()
         .name("millrace-verify-" + pipeline.name())
@@ -78,17 +79,22 @@ public final class BackgroundVerifications implements Verifications {
                 }));
   }
 
-  private VerificationInfo run(PipelineConfig pipeline) {
+  private Status run(PipelineConfig pipeline) {
     Progress progress =
         new Progress() {
           @Override
           public void at(Namespace namespace, Part part, long done, long estimated) {
-            say("Comparing %s: %,d of about %,d".formatted(namespace, done, estimated));
+            last.put(
+                pipeline.name(),
+                progress("Comparing %s: %,d of about %,d".formatted(namespace, done, estimated)));
           }
 
           @Override
           public void say(String line) {
-            last.put(pipeline.name(), withoutResult(RUNNING, line));
+            // The line can quote an error, so the summary keeps the last counts.
+            last.put(
+                pipeline.name(),
+                new Status(withoutResult(RUNNING, line), status(pipeline).counts()));
           }
         };
     try {
@@ -97,18 +103,40 @@ public final class BackgroundVerifications implements Verifications {
           Comparison comparison =
               Comparison.open(
                   new Wiring(config), pipeline, PATIENCE, limiters.apply(pipeline), progress)) {
-        return done(comparison.verification().run(), pipeline.source().noun());
+        Findings found = comparison.verification().run();
+        VerificationInfo result = done(found, pipeline.source().noun());
+        return new Status(result, result.equal() ? result.message() : counts(found, result));
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return withoutResult("failed", "Comparison was interrupted.");
+      return new Status(withoutResult("failed", INTERRUPTED), INTERRUPTED);
     } catch (MillraceException e) {
       OutOfMemory.reportIfCauseOf(e);
-      return withoutResult("failed", "Comparison failed: " + e.failure().message());
+      return failed(e.failure().code(), e.failure().message());
     } catch (RuntimeException | Error e) {
       OutOfMemory.reportIfCauseOf(e);
-      return withoutResult("failed", "Comparison failed: " + e);
+      return failed("MR-INTERNAL", e.toString());
     }
+  }
+
+  private static Status progress(String counts) {
+    return new Status(withoutResult(RUNNING, counts), counts);
+  }
+
+  private static Status failed(String code, String message) {
+    return new Status(
+        withoutResult("failed", "Comparison failed: " + message),
+        "Comparison failed with %s. The message requires the token.".formatted(code));
+  }
+
+  /** Leaves out the advice, which can name the fields in which rows differ. */
+  private static String counts(Findings found, VerificationInfo result) {
+    return "Compared %,d documents: %s. The details require the token."
+        .formatted(
+            found.documents(),
+            result.differences() > 0
+                ? "%,d rows differ".formatted(result.differences())
+                : "the target may be incomplete");
   }
 
   static VerificationInfo done(Findings found, String noun) {
@@ -134,7 +162,7 @@ public final class BackgroundVerifications implements Verifications {
   }
 
   @Override
-  public VerificationInfo status(PipelineConfig pipeline) {
-    return last.getOrDefault(pipeline.name(), withoutResult("none", ""));
+  public Status status(PipelineConfig pipeline) {
+    return last.getOrDefault(pipeline.name(), Status.NONE);
   }
 }

@@ -1,14 +1,15 @@
 // Reads the HTTP API.
 import { setInstanceTime } from "./format.js";
+import { fetchWith, knownToken } from "./token.js";
 
 const ANSWERED_WITHIN_MILLIS = 40000;
 
 export const pipelinePath = (name, rest, query) =>
   `api/pipelines/${encodeURIComponent(name)}/${rest}${query ? "?" + new URLSearchParams(query) : ""}`;
 
-/** Throws the API's message unless the status is one of the expected. */
+/** Throws the API's message unless the status is one of the expected. Only the answers about pipelines depend on the token. */
 export const get = async (address, expected = [200]) => {
-  const answer = await fetch(address, { cache: "no-store", signal: AbortSignal.timeout(ANSWERED_WITHIN_MILLIS) });
+  const answer = await fetchWith(address.startsWith("api/pipelines") ? knownToken() : null, address, { signal: AbortSignal.timeout(ANSWERED_WITHIN_MILLIS) });
   setInstanceTime(Date.parse(answer.headers.get("Date")));
   const body = await answer.json();
   if (!expected.includes(answer.status)) throw new Error(body.message);

@@ -1,8 +1,8 @@
 // What the audit knows of a pipeline: a sentence for each collection, the rows that differ, and those that were repaired.
-import { askForToken, getWithKnownToken } from "./actions.js";
-import { pipelinePath, Poll } from "./api.js";
+import { get, pipelinePath, Poll } from "./api.js";
 import { $, button, fill, make, plain, setMessage, setText, setTone } from "./dom.js";
 import { ago, count } from "./format.js";
+import { askForToken } from "./token.js";
 
 const SHOWN = 10;
 
@@ -17,19 +17,19 @@ const collectionCells = c => [plain(c.name), cell => {
   setTone(cell, auditTone(c));
 }];
 
-const rowCells = row => [row.collection, row.id, HOW[row.how], row.fields?.join(", ") || "–", ago(row.found)].map(plain);
+const rowCells = row => [row.collection, row.id ?? "hidden", HOW[row.how], row.fields?.join(", ") || "–", ago(row.found)].map(plain);
 
 export class Audit {
   constructor(pipeline, node) {
     this.node = node;
     const search = $("input", node);
     this.poll = new Poll(
-      () => getWithKnownToken(pipelinePath(pipeline, "audit", { search: search.value, limit: SHOWN })),
+      () => get(pipelinePath(pipeline, "audit", { search: search.value, limit: SHOWN })),
       answer => this.#show(answer));
     search.addEventListener("input", () => this.poll.now());
     node.addEventListener("toggle", () => node.open && !node.hidden && this.poll.now());
-    this.unlock = button("Show the fields", async () => {
-      await askForToken(pipelinePath(pipeline, "audit", { limit: 1 }), answer => !answer.fields_hidden);
+    this.unlock = button("Show the _ids and fields", async () => {
+      await askForToken();
       this.poll.now();
     });
     this.unlock.hidden = true;
@@ -61,6 +61,6 @@ export class Audit {
     fill($(".repairs", this.node), repairs, rowCells);
     setMessage($(".more", this.node), !isSearched && differing > differences.length
       ? `The list has ${count(differences.length)} of ${count(differing)}. \`millrace verify\` shows more.` : "");
-    this.unlock.hidden = !isLocked || ![...differences, ...repairs].some(row => row.how === "different");
+    this.unlock.hidden = !isLocked || differences.length + repairs.length === 0;
   }
 }

@@ -1,12 +1,14 @@
 // The dead letters of a pipeline. Each request queries the target, so the page polls only while the list is open.
-import { Actions, getDocument } from "./actions.js";
+import { Actions } from "./actions.js";
 import { get, pipelinePath, Poll } from "./api.js";
-import { $, fromTemplate, make, setChildren, setMessage, setText, setTone } from "./dom.js";
+import { $, button, fromTemplate, make, setChildren, setMessage, setText, setTone } from "./dom.js";
 import { count } from "./format.js";
+import { askForToken } from "./token.js";
 
 const SHOWN = 50;
 
-const keyOf = letter => JSON.stringify([letter.collection, letter.id]);
+/** Without the token, a dead letter has no id. */
+const keyOf = (letter, place) => JSON.stringify([letter.collection, letter.id ?? place]);
 
 class Letter {
   node = fromTemplate("letter");
@@ -17,7 +19,9 @@ class Letter {
   constructor(pipeline, { collection, id }, changed) {
     const which = `document ${id} of ${collection}`;
     setText($(".collection", this.node), collection);
-    setText($(".id", this.node), id);
+    setText($(".id", this.node), id ?? "hidden _id");
+    $("details", this.node).hidden = id === null;
+    if (id === null) return;
     this.actions = new Actions($(".buttons", this.node), { began: () => this.isKept = true, ended: changed });
     const add = (text, path, consequence) => this.actions.add(text, `${text} ${which}`, () =>
       ({ address: pipelinePath(pipeline, "deadletters/" + path), body: { collection, id }, title: `${text} ${which}`, consequence }));
@@ -26,7 +30,7 @@ class Letter {
     const details = $("details", this.node);
     details.addEventListener("toggle", async () => {
       if (!details.open) return;
-      setText($("pre", details), await getDocument(pipelinePath(pipeline, "deadletters/document", { collection, id }))
+      setText($("pre", details), await get(pipelinePath(pipeline, "deadletters/document", { collection, id }))
         .then(letter => letter.document ?? "The target did not keep the document.", error => error.message));
     });
   }
@@ -57,6 +61,12 @@ export class DeadLetters {
     });
     add("Replay all", "replay", "Millrace sends the current document of each dead letter to the target again.");
     add("Discard all", "discard", "The target keeps its old rows until the documents change again. Millrace forgets these dead letters.");
+    this.unlock = button("Show the _ids and reasons", async () => {
+      await askForToken();
+      this.list.now();
+    });
+    this.unlock.hidden = true;
+    $(".buttons", node).prepend(this.unlock);
     this.#showCounts([]);
     this.select.addEventListener("change", () => this.#startAgain());
     node.addEventListener("toggle", () => this.#startAgain());
@@ -101,10 +111,10 @@ export class DeadLetters {
 
   #show(answer) {
     const before = this.#letters, listed = new Set(answer.letters.map(keyOf));
-    const entries = answer.letters.map(letter => {
-      const item = before.get(keyOf(letter)) ?? new Letter(this.pipeline, letter, () => this.list.now());
+    const entries = answer.letters.map((letter, place) => {
+      const item = before.get(keyOf(letter, place)) ?? new Letter(this.pipeline, letter, () => this.list.now());
       item.show(letter);
-      return [keyOf(letter), item];
+      return [keyOf(letter, place), item];
     });
     [...before].forEach(([key, item], place) => {
       if (listed.has(key) || !item.isKept) return;
@@ -113,6 +123,7 @@ export class DeadLetters {
     });
     this.#letters = new Map(entries);
     setChildren($("ul", this.node), entries.map(([, item]) => item.node));
+    this.unlock.hidden = !answer.letters.some(letter => letter.id === null);
     const all = answer.count ?? this.#total;
     this.#note("quiet", listed.size && all > listed.size
       ? `The list has ${count(listed.size)} of ${count(all)}. \`millrace deadletters list\` shows the others.` : "");

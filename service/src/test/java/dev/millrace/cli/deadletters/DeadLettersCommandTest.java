@@ -410,7 +410,10 @@ class DeadLettersCommandTest {
   }
 
   private String get(String query) throws Exception {
-    return send(HttpRequest.newBuilder(uri(query)).build()).body();
+    return send(HttpRequest.newBuilder(uri(query))
+            .header("Authorization", "Bearer hunter2")
+            .build())
+        .body();
   }
 
   private HttpResponse<String> post(String what, String body, String token) throws Exception {

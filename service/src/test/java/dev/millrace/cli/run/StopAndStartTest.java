@@ -28,6 +28,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bson.Document;
@@ -116,7 +117,8 @@ class StopAndStartTest {
 
   private PipelineInfo info(String name) {
     return RunningInstance.patient("127.0.0.1:" + port, new HttpConfig("127.0.0.1", port))
-        .pipelineInfos()
+        .pipelines(Optional.empty())
+        .map(RunningInstance::infos)
         .orElseThrow()
         .stream()
         .filter(it -> it.name().equals(name))

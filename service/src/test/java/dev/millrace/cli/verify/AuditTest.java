@@ -251,7 +251,7 @@ class AuditTest {
             "extra 1000 []");
     assertThat(get("/api/pipelines/rows/audit", ""))
         .as("without the token")
-        .contains("\"id\":\"2\"", "\"fields_hidden\":true")
+        .contains("\"id\":null", "\"fields_hidden\":true")
         .doesNotContain("email", "items");
     assertThat(get("/api/pipelines", "")).doesNotContain("email");
     assertThat(get("/metrics", ""))

@@ -8,29 +8,49 @@ import java.security.MessageDigest;
 import java.util.Optional;
 import java.util.Set;
 
-/** Requires the token for every request that can change something. */
-final class WriteGuard {
+/** Checks the token, which a request needs to change something or to read from documents. */
+final class TokenGuard {
   private static final int UNAUTHORIZED = 401;
   private static final int FORBIDDEN = 403;
   private static final String SCHEME = "Bearer ";
   private static final Set<HandlerType> READING =
       Set.of(HandlerType.GET, HandlerType.HEAD, HandlerType.OPTIONS);
 
-  private WriteGuard() {}
+  private static final String WRONG_TOKEN =
+      "the token is missing or wrong: use the HTTP_TOKEN of the running instance (header Authorization: Bearer TOKEN)";
 
-  /** Returns the error response, or empty if the request is allowed. */
+  private TokenGuard() {}
+
+  /** Decides what the answer to a request of the API may show. */
+  static void disclose(Context context, ControlOptions control) {
+    (hasToken(context, control) ? Disclosure.ALL : Disclosure.PUBLIC).applyTo(context);
+  }
+
+  /** Returns the error response to a request for a document or an {@code _id} without the token. */
+  static ApiResponse documentRefusal(Context context, ControlOptions control) {
+    if (control.token().get().isPresent()) {
+      return unauthorized(context, WRONG_TOKEN);
+    }
+    return unauthorized(
+        context,
+        generatedFor(context, control)
+            .flatMap(GeneratedToken::file)
+            .map(
+                "documents and their _ids require the token: send the content of %s (header Authorization: Bearer TOKEN), or run `millrace deadletters list`"
+                    ::formatted)
+            .orElse(
+                "documents and their _ids require a token, but none is configured: set HTTP_TOKEN and restart Millrace, or run `millrace deadletters list`"));
+  }
+
+  /** Returns the error response to a change without the token, or else empty. */
   static Optional<ApiResponse> refusal(Context context, ControlOptions control) {
-    if (READING.contains(context.method())) {
+    if (READING.contains(context.method()) || hasToken(context, control)) {
       return Optional.empty();
     }
-    Optional<Secret> token = control.token().get();
-    if (token.isPresent()) {
-      return refusalIfLacksToken(context, token.get());
+    if (control.token().get().isPresent()) {
+      return Optional.of(unauthorized(context, WRONG_TOKEN));
     }
     Optional<GeneratedToken> generated = generatedFor(context, control);
-    if (generated.filter(it -> hasToken(context, it.token())).isPresent()) {
-      return Optional.empty();
-    }
     String message =
         generated
             .flatMap(GeneratedToken::file)
@@ -59,17 +79,18 @@ final class WriteGuard {
             context.path().startsWith("/api/") && context.header(ClusterRoutes.RELAYED) == null);
   }
 
-  /** Returns an error response if the request lacks this token. */
-  static Optional<ApiResponse> refusalIfLacksToken(Context context, Secret token) {
-    if (hasToken(context, token)) {
-      return Optional.empty();
-    }
+  private static ApiResponse unauthorized(Context context, String message) {
     context.header("WWW-Authenticate", SCHEME.strip());
-    return Optional.of(
-        new ApiResponse(
-            UNAUTHORIZED,
-            "MR-HTTP-TOKEN",
-            "the token is missing or wrong: use the HTTP_TOKEN of the running instance (header Authorization: Bearer TOKEN)"));
+    return new ApiResponse(UNAUTHORIZED, "MR-HTTP-TOKEN", message);
+  }
+
+  private static boolean hasToken(Context context, ControlOptions control) {
+    return control
+        .token()
+        .get()
+        .or(() -> generatedFor(context, control).map(GeneratedToken::token))
+        .filter(it -> hasToken(context, it))
+        .isPresent();
   }
 
   private static boolean hasToken(Context context, Secret token) {
