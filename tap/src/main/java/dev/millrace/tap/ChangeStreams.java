@@ -1,6 +1,8 @@
 package dev.millrace.tap;
 
 import dev.millrace.model.CopyState;
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
 import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.SourceOpener;
@@ -52,13 +54,26 @@ final class ChangeStreams {
     }
     for (List<TapStream> group : groups.values()) {
       if (!watchesAll && !context.pages().mayWatch(group.getFirst().namespace().database())) {
-        // The real change stream explains what is missing, before the target has got any record.
-        opener(context, group)
-            .open(Optional.empty(), new StartFrom.Now(), CopyState.Edits.NONE)
-            .close();
+        requireStream(opener(context, group));
       }
     }
     return List.copyOf(groups.values());
+  }
+
+  /** The real change stream explains what is missing, before the target has got any record. */
+  private static void requireStream(SourceOpener opener) {
+    try {
+      opener.open(Optional.empty(), new StartFrom.Now(), CopyState.Edits.NONE).close();
+    } catch (MillraceException e) {
+      if (!e.failure().code().equals("MR-SOURCE-PRIVILEGE")) {
+        throw e;
+      }
+      throw Failure.fatal(
+          e.failure().code(),
+          e.failure().message()
+              + ". FULL_TABLE and INCREMENTAL need only `find` on their collections: to read without a change stream, set one of them as replication-method in the catalog",
+          e);
+    }
   }
 
   static SourceOpener opener(TapContext context, Collection<TapStream> streams) {

@@ -42,7 +42,7 @@ public final class FirstClaim {
   public Optional<Writer> holderOf(Namespace name, @Nullable UUID uuid) {
     // A scan also reads views and time series, which a pipeline that streams leaves out.
     boolean isOnlyScanned =
-        uuid != null && !CollectionUuids.isUnique(uuid) && !source.self().rules().hasViews();
+        uuid != null && !CollectionUuids.isOfCollection(uuid) && !source.self().rules().hasViews();
     if (isOnlyScanned || owners.claimOf(name).isPresent()) {
       return Optional.empty();
     }

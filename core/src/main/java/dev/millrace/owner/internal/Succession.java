@@ -239,7 +239,7 @@ public final class Succession {
     return uuid != null
         ? areViewAndCollection(claimed, uuid)
         : source.self().rules().hasViews()
-            || (claimed != null && !CollectionUuids.isUnique(claimed));
+            || (claimed != null && !CollectionUuids.isOfCollection(claimed));
   }
 
   /** Whether the owner's collection was replaced by a view of the same name, or the reverse. */
@@ -253,7 +253,7 @@ public final class Succession {
   static boolean areViewAndCollection(@Nullable UUID one, @Nullable UUID other) {
     return one != null
         && other != null
-        && CollectionUuids.isUnique(one) != CollectionUuids.isUnique(other);
+        && CollectionUuids.isOfCollection(one) != CollectionUuids.isOfCollection(other);
   }
 
   /** Whether the other pipeline runs; empty if nothing shows that. */

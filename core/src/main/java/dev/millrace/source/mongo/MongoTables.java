@@ -5,6 +5,7 @@ import com.mongodb.MongoException;
 import com.mongodb.MongoExecutionTimeoutException;
 import com.mongodb.ReadConcern;
 import com.mongodb.client.ClientSession;
+import com.mongodb.client.ListCollectionNamesIterable;
 import com.mongodb.client.ListDatabasesIterable;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
@@ -167,13 +168,9 @@ public final class MongoTables implements Tables {
         () -> {
           List<Tables.Found> found = new ArrayList<>();
           MongoDatabase from = client.getDatabase(database);
-          Supplier<List<String>> names =
-              () ->
-                  from.listCollectionNames()
-                      .filter(Filters.ne("type", "view"))
-                      .into(new ArrayList<>());
           for (String name :
-              ifAllowed(database.equals("admin"), "database " + database, names)
+              ifAllowed(
+                      database.equals("admin"), "database " + database, () -> collectionNames(from))
                   .orElse(List.of())) {
             if (!name.startsWith("system.")) {
               ifAllowed(
@@ -184,6 +181,21 @@ public final class MongoTables implements Tables {
           found.sort(Comparator.comparing(it -> it.namespace().collection()));
           return found;
         });
+  }
+
+  private static List<String> collectionNames(MongoDatabase database) {
+    ListCollectionNamesIterable names =
+        database.listCollectionNames().filter(Filters.ne("type", "view"));
+    try {
+      return names.into(new ArrayList<>());
+    } catch (MongoCommandException e) {
+      if (!MongoRefusals.isForbidden(e)) {
+        throw e;
+      }
+      // A user may list the collections on which it has a privilege. This option comes second,
+      // because other products may not know it.
+      return names.authorizedCollections(true).into(new ArrayList<>());
+    }
   }
 
   /** A user sees each database in which it has any role, also one that may read no documents. */
@@ -201,7 +213,7 @@ public final class MongoTables implements Tables {
                 "the catalog lacks {name}, because the MongoDB user has no privilege{}",
                 what,
                 MongoRefusals.forbiddenCommand(e))
-            .advice("To read it, grant the role `read`")
+            .advice("To read it, grant the action `find` on it")
             .log(MongoTables.class);
       }
       return Optional.empty();
@@ -209,7 +221,17 @@ public final class MongoTables implements Tables {
   }
 
   private static Tables.Found found(MongoDatabase database, String name) {
-    MongoCollection<BsonDocument> collection = database.getCollection(name, BsonDocument.class);
+    long count = count(database, name);
+    List<String> indexed =
+        MongoRefusals.unlessRefused(
+                "listIndexes",
+                "the catalog suggests no replication key but _id",
+                () -> indexedFields(database.getCollection(name)))
+            .orElseGet(() -> isTimeSeries(database, name) ? List.of() : List.of("_id"));
+    return new Tables.Found(new Namespace(database.getName(), name), count, indexed);
+  }
+
+  private static List<String> indexedFields(MongoCollection<?> collection) {
     Set<String> indexed = new LinkedHashSet<>();
     for (BsonDocument index : collection.listIndexes(BsonDocument.class)) {
       BsonDocument key = index.getDocument("key");
@@ -217,8 +239,7 @@ public final class MongoTables implements Tables {
         indexed.add(key.getFirstKey());
       }
     }
-    return new Tables.Found(
-        new Namespace(database.getName(), name), count(database, name), List.copyOf(indexed));
+    return List.copyOf(indexed);
   }
 
   /** Returns -1 for a time series whose count takes too long. */

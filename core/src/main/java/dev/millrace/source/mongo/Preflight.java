@@ -16,6 +16,7 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Nearest;
 import dev.millrace.source.FullDocument;
@@ -94,6 +95,13 @@ public final class Preflight {
    *     and patterns in its value
    */
   public List<Finding> run(Map<String, Set<String>> namedByTarget) {
+    return run(namedByTarget, /* mayScan= */ false);
+  }
+
+  /**
+   * @param mayScan whether a missing privilege comes with the advice to scan
+   */
+  List<Finding> run(Map<String, Set<String>> namedByTarget, boolean mayScan) {
     try (MongoClient client = MongoClients.connect(options.uri())) {
       ServerFacts facts = ServerFacts.probe(client);
       mayBeSharded = facts.isSharded();
@@ -112,8 +120,11 @@ public final class Preflight {
       if (facts.isSharded()) {
         checkShards(client, facts);
       }
-      new Privileges(client, options.scope(), checkpoint, isAtlasFreeOrFlex || Atlas.runs(client))
-          .check(findings);
+      boolean isAtlas = isAtlasFreeOrFlex || Atlas.runs(client);
+      if (!new Privileges(client, options.scope(), checkpoint, isAtlas).check(findings, mayScan)) {
+        // The other checks would only fail for the same reason.
+        return List.copyOf(findings);
+      }
       SecondaryCheck.of(options).ifPresent(findings::add);
       checkDatabase(client);
       checkCollections(client);
@@ -135,11 +146,40 @@ public final class Preflight {
     findings.clear();
     try (MongoClient client = MongoClients.connect(options.uri())) {
       checkDatabase(client);
+      checkHiddenCollections(client);
       checkUnusedRules(new UnusedRules(client, options, hasViews), namedByTarget);
     } catch (MongoException e) {
       findings.add(explained(MongoFailures.of(e, "checking the source").failure()));
     }
     return List.copyOf(findings);
+  }
+
+  /** Warns if the selection may match collections that the user cannot see. */
+  private void checkHiddenCollections(MongoClient client) {
+    Scope scope = options.scope();
+    String database = scope.database();
+    boolean namesEach =
+        !scope.patterns().isEmpty() && scope.patterns().stream().noneMatch(NamePattern::isPattern);
+    if (database != null && !namesEach && !mayListAll(client, database)) {
+      findings.add(
+          Warning.of(
+                  "MR-SCAN-AUTHORIZED",
+                  "Millrace scans only the collections of {database} on which the MongoDB user has a privilege, because that user may not list the others",
+                  database)
+              .advice(
+                  "If that is what you want, name them in --collections or `source.collections`")
+              .finding());
+    }
+  }
+
+  private static boolean mayListAll(MongoClient client, String database) {
+    try {
+      client.getDatabase(database).listCollectionNames().first();
+      return true;
+    } catch (MongoCommandException e) {
+      MongoFailures.throwIfWorthRetrying(e);
+      return !MongoRefusals.isForbidden(e);
+    }
   }
 
   private void checkUnusedRules(UnusedRules unused, Map<String, Set<String>> namedByTarget) {
@@ -226,7 +266,9 @@ public final class Preflight {
     }
     others.removeIf(Scope::isSystemDatabase);
     Optional<String> near = Nearest.to(wanted, others);
-    String absent = "database %s %s".formatted(wanted, "does not exist, or has no collections");
+    String absent =
+        "database %s does not exist, or has no collections%s"
+            .formatted(wanted, mayListAll(client, wanted) ? "" : " that the MongoDB user may see");
     boolean namesCollections =
         !options.scope().named().isEmpty()
             || !options.scope().expressions().collections().isEmpty();
@@ -255,7 +297,12 @@ public final class Preflight {
   private boolean hasCollections(MongoClient client, String database) {
     PositionCollections positions =
         new PositionCollections(DocumentReads.ofSnapshots(client, options), options.scope(), true);
-    return client.getDatabase(database).listCollectionNames().into(new ArrayList<>()).stream()
+    return client
+        .getDatabase(database)
+        .listCollectionNames()
+        .authorizedCollections(true)
+        .into(new ArrayList<>())
+        .stream()
         .map(name -> new Namespace(database, name))
         .anyMatch(name ->
             !options.scope().own().contains(name)

@@ -1,9 +1,12 @@
 package dev.millrace.source.mongo;
 
 import com.mongodb.MongoCommandException;
+import com.mongodb.MongoException;
 import com.mongodb.client.MongoClient;
 import dev.millrace.model.Finding;
+import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.source.mongo.internal.connection.MongoRefusals;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -15,8 +18,16 @@ import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonValue;
 
-/** Compares the user's privileges, as the server lists them, with those that Millrace needs. */
+/**
+ * Compares the user's privileges, as the server lists them, with those that a pipeline with a
+ * change stream needs. That stream is opened on the whole database, whichever collections it
+ * follows.
+ */
 final class Privileges {
+  static final String SCAN_OFFER =
+      "A scan needs only `find` on the collections that it reads: to scan instead of following changes, add --scan, or set `source.scan: always`";
+
+  private static final String CODE = "MR-SOURCE-PRIVILEGE";
   private static final Set<String> STREAM_ACTIONS = Set.of("find", "changeStream");
   private static final Set<String> CHECKPOINT_ACTIONS = Set.of("find", "insert", "update");
 
@@ -35,7 +46,17 @@ final class Privileges {
     this.checkpoint = checkpoint;
   }
 
-  void check(List<Finding> findings) {
+  /** Whether the server has refused a request of a user that has logged in. */
+  static boolean areMissing(MillraceException e) {
+    return e.failure().code().equals(CODE)
+        && !(e.getCause() instanceof MongoException cause && MongoFailures.isMissingLogin(cause));
+  }
+
+  /**
+   * @param mayScan whether the pipeline's other settings allow scans
+   * @return false if the user certainly may not open the change stream
+   */
+  boolean check(List<Finding> findings, boolean mayScan) {
     BsonDocument auth;
     try {
       auth =
@@ -49,13 +70,13 @@ final class Privileges {
     } catch (MongoCommandException e) {
       MongoRefusals.requireRefusal(
           e, "connectionStatus", "a missing privilege shows only when it is needed");
-      return;
+      return true;
     }
     if (auth.getArray("authenticatedUsers").isEmpty()) {
       findings.add(
           Finding.ok(
               "the URI has no user: this works only if the MongoDB server does not require authentication"));
-      return;
+      return true;
     }
     BsonDocument login = auth.getArray("authenticatedUsers").get(0).asDocument();
     String userDatabase = login.getString("db").getValue();
@@ -64,6 +85,7 @@ final class Privileges {
     List<String> missing = new ArrayList<>();
     String database = scope.database() == null ? "" : scope.database();
     addMissingActions(privileges, new Namespace(database, ""), STREAM_ACTIONS, missing);
+    boolean mayStream = missing.isEmpty();
     checkpoint.ifPresent(
         namespace -> addMissingActions(privileges, namespace, CHECKPOINT_ACTIONS, missing));
     if (missing.isEmpty()) {
@@ -72,16 +94,18 @@ final class Privileges {
     } else {
       findings.add(
           Finding.fault(
-              "MR-SOURCE-PRIVILEGE",
-              "user %s lacks the privileges %s: %s"
+              CODE,
+              "user %s lacks the privileges %s%s %s"
                   .formatted(
                       user,
                       String.join(" and ", missing),
+                      !mayStream && mayScan ? ". " + SCAN_OFFER + ". Otherwise," : ":",
                       isAtlas
                           ? rolesOfAtlas(database)
                           : "to create and grant a role with all that Millrace requires, run in mongosh: "
                               + smallestRole(database, user, userDatabase))));
     }
+    return mayStream;
   }
 
   private static void addMissingActions(

@@ -46,7 +46,7 @@ public final class ScanCheck {
   /** As {@link Preflight#run(Map)}. */
   public List<Finding> run(Map<String, Set<String>> namedByTarget) {
     if (when != When.ALWAYS) {
-      List<Finding> ofStream = preflight.run(namedByTarget);
+      List<Finding> ofStream = preflight.run(namedByTarget, opener.mayScan());
       if (!ScanningOpener.NO_STREAM.contains(ofStream.getFirst().code())) {
         return ofStream.stream().map(ScanCheck::withAdviceToScan).toList();
       }

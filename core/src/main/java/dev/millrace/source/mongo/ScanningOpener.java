@@ -33,6 +33,7 @@ import dev.millrace.source.mongo.internal.scan.EmptyStream;
 import dev.millrace.source.mongo.internal.scan.SameServer;
 import dev.millrace.source.mongo.internal.scan.ScanClock;
 import dev.millrace.source.mongo.internal.scan.ScanReader;
+import dev.millrace.source.mongo.internal.scan.ScannedNames;
 import dev.millrace.source.mongo.internal.scan.ScannedServer;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -79,6 +80,7 @@ public final class ScanningOpener implements SourceOpener, Origin.Known {
   private final Optional<String> obstacle;
   private final MongoSourceOpener streamOpener;
   private final ScanClock clock = new ScanClock();
+  private final ScannedNames scanned = new ScannedNames();
   private final RequestTimes times = new RequestTimes(System::nanoTime);
 
   /** Whether the pipeline's latest start chose scans; null before the first start. */
@@ -186,6 +188,10 @@ public final class ScanningOpener implements SourceOpener, Origin.Known {
       if (scanning.when() == When.AUTO && isForLackOfStream(e.failure())) {
         stored.ifPresent(it -> refuseLeavingStream(it, e));
         return scan(stored, edits);
+      }
+      if (scanning.when() != When.ALWAYS && mayScan() && Privileges.areMissing(e)) {
+        throw Failure.fatal(
+            e.failure().code(), e.failure().message() + ". " + Privileges.SCAN_OFFER, e);
       }
       throw stored.filter(it -> it.position().isOfScan()).isPresent()
           ? transientIfUninitiated(withBothWays(e))
@@ -311,6 +317,7 @@ public final class ScanningOpener implements SourceOpener, Origin.Known {
             .filter(it -> ClusterTime.isAfter(it.position().clusterTime(), firstScan))
             .filter(it -> it.deployment().equals(server.id()))
             .isPresent();
+    stored.ifPresent(it -> scanned.addAll(it.copy()));
     serverGuard = new SameServer(server, edited);
     isScanning = true;
     return new EmptyStream(
@@ -339,6 +346,10 @@ public final class ScanningOpener implements SourceOpener, Origin.Known {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  boolean mayScan() {
+    return obstacle.isEmpty();
   }
 
   /** Throws if the constructor was given a reason why this pipeline cannot scan. */
@@ -380,6 +391,7 @@ public final class ScanningOpener implements SourceOpener, Origin.Known {
                 edited,
                 scanning.when() == When.ALWAYS,
                 clock,
+                scanned,
                 times,
                 guard == null ? client -> {} : client -> restartIfChanged(client, guard)));
   }

@@ -172,8 +172,7 @@ public final class SourceCodes implements CodeSection {
             "MR-SOURCE-PRIVILEGE",
             Reaction.STOPS_AT_FIRST_START,
             "The MongoDB user lacks a privilege.",
-            "Grant the privilege that the message names. `millrace check` prints a role "
-                + "with all of them."),
+            "Grant the privilege that the message names. `millrace check` prints a role with all that the change stream needs."),
         new Code(
             "MR-SOURCE-STANDALONE",
             Reaction.STOPS,
@@ -192,6 +191,11 @@ public final class SourceCodes implements CodeSection {
             Reaction.CONTINUES,
             "A collection was replaced three times before its snapshot or scan could end, so its table is incomplete. Millrace keeps trying, and the other collections continue.",
             "Replace it less often, update it with `$merge` instead of `$out`, raise `scan_limit`, or exclude it."),
+        new Code(
+            "MR-SCAN-AUTHORIZED",
+            Reaction.REPORTS,
+            "The MongoDB user may not list the whole database. A scan reads the collections on which that user has a privilege, and cannot tell whether there are others.",
+            "Name the collections in `--collections` or `source.collections`. To scan all of them, grant the role `read` on the database."),
         new Code(
             "MR-SCAN-REFUSED",
             Reaction.STOPS,

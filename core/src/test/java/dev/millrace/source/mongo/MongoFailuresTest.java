@@ -111,6 +111,23 @@ class MongoFailuresTest {
   }
 
   @Test
+  void advisesWritingOnlyIfAWriteWasRefused() {
+    assertThat(refusalOf("find: \"orders\", filter: { secret: 1 }"))
+        .contains("`find` on shop.orders")
+        .doesNotContain("readWrite", "secret");
+    assertThat(refusalOf("aggregate: 1")).endsWith("the role `read` on database shop");
+    assertThat(refusalOf("findAndModify: \"positions\"")).contains("shop.positions", "readWrite");
+  }
+
+  private static String refusalOf(String command) {
+    String text = "not authorized on shop to execute command { %s }".formatted(command);
+    BsonDocument reply = doc("{code: 13}").append("errmsg", new BsonString(text));
+    return MongoFailures.of(new MongoCommandException(reply, new ServerAddress()), "reading")
+        .failure()
+        .message();
+  }
+
+  @Test
   void namesWhatIsWrongWithAConnectionToASecondary() {
     assertThat(ofCode(10107)).isInstanceOf(Failure.Transient.class);
     assertThat(ofCode(10107).message())

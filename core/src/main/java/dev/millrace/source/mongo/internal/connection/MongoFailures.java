@@ -381,14 +381,32 @@ public final class MongoFailures {
   }
 
   private static String missingPrivilege(MongoException e, String doing) {
-    String command = MongoRefusals.forbiddenCommand(e);
+    String needed =
+        MongoRefusals.forbidden(e)
+            .map(MongoFailures::privilegeFor)
+            .orElse(
+                "the role `read` on the source database. If MongoDB stores the resume position, it also needs `readWrite` on that database");
+    return "the MongoDB user lacks a privilege (code 13)%s while %s: it needs %s"
+        .formatted(MongoRefusals.forbiddenCommand(e), doing, needed);
+  }
+
+  /** Names no more than the command needs, so that the user does not grant too much. */
+  private static String privilegeFor(MongoRefusals.Forbidden it) {
+    String database = it.database();
     // A change stream of several databases is opened in admin, however few of them it follows.
-    String roles =
-        MongoRefusals.forbids(e, "aggregate", "admin")
-            ? "`readAnyDatabase` for `databases: all`. Without that role, use one pipeline for each database"
-            : "`read` on the source database, and `readWrite` on the database that stores the resume position";
-    return "the MongoDB user lacks a privilege (code 13)%s while %s: it needs the role %s"
-        .formatted(command, doing, roles);
+    if (it.command().equals("aggregate") && database.equals("admin")) {
+      return "the role `readAnyDatabase` for `databases: all`. Without that role, use one pipeline for each database";
+    }
+    String reader = "the role `read` on database " + database;
+    String on = it.collection() == null ? database : database + "." + it.collection();
+    return switch (it.command()) {
+      case "find", "count" -> "the action `find` on %s, or %s".formatted(on, reader);
+      case "listCollections", "listIndexes" ->
+          "the action `%s` on %s, or %s".formatted(it.command(), on, reader);
+      case "insert", "update", "delete", "findAndModify", "create", "createIndexes", "drop" ->
+          "to write to %s, as the role `readWrite` on database %s allows".formatted(on, database);
+      default -> reader;
+    };
   }
 
   /** The message for a standalone server. */

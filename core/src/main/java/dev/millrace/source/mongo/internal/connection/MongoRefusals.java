@@ -31,7 +31,7 @@ public final class MongoRefusals {
       Pattern.compile("(?i)space quota|internal (atlas )?error|\\btime(d )?out");
 
   private static final Pattern FORBIDDEN_COMMAND =
-      Pattern.compile("not authorized on (\\S+) to execute command \\{ (\\w+):");
+      Pattern.compile("not authorized on (\\S+) to execute command \\{ (\\w+):(?: \"([^\"]+)\")?");
 
   private MongoRefusals() {}
 
@@ -94,15 +94,26 @@ public final class MongoRefusals {
     }
   }
 
-  static boolean forbids(MongoException e, String command, String database) {
+  /**
+   * A command that the user may not run.
+   *
+   * @param collection null if the command names none
+   */
+  record Forbidden(String command, String database, @Nullable String collection) {}
+
+  /** Reads the command from the server's text; empty if that names none. */
+  static Optional<Forbidden> forbidden(MongoException e) {
     Matcher text = FORBIDDEN_COMMAND.matcher(String.valueOf(e.getMessage()));
-    return text.find() && text.group(1).equals(database) && text.group(2).equals(command);
+    return text.find()
+        ? Optional.of(new Forbidden(text.group(2), text.group(1), text.group(3)))
+        : Optional.empty();
   }
 
   /** Returns " for find in shop", or "" if the text names no command. It omits the arguments. */
   public static String forbiddenCommand(MongoException e) {
-    Matcher text = FORBIDDEN_COMMAND.matcher(String.valueOf(e.getMessage()));
-    return text.find() ? " for %s in %s".formatted(text.group(2), text.group(1)) : "";
+    return forbidden(e)
+        .map(it -> " for %s in %s".formatted(it.command(), it.database()))
+        .orElse("");
   }
 
   /** Omits the server's text, which can quote the request with its private values. */

@@ -1,13 +1,11 @@
 package dev.millrace.source.mongo.internal.scan;
 
-import com.mongodb.client.MongoClient;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.internal.CollectionUuids;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -17,31 +15,17 @@ import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonValue;
 
-/** A collection, view or time series, as {@code listCollections} describes it. */
-record Definition(Namespace name, BsonDocument info) {
+/**
+ * A collection, view or time series, as {@code listCollections} describes it.
+ *
+ * @param isNameOnly whether the user may see only the name and the type, and neither the UUID nor
+ *     the options
+ */
+record Definition(Namespace name, BsonDocument info, boolean isNameOnly) {
   private static final String BUCKETS = "system.buckets.";
 
   /** The keys with which a view and the stages of its pipeline name other collections. */
   private static final Set<String> REFERENCES = Set.of("viewOn", "from", "coll", "$unionWith");
-
-  /**
-   * Lists the collections, views and time series of a database, by name. Unlike a listing with
-   * {@code authorizedCollections}, this fails if the user lacks the privilege, so a name that is
-   * missing from the result certainly does not exist.
-   */
-  static Map<String, Definition> list(MongoClient client, String database, BsonDocument filter) {
-    Map<String, Definition> found = new TreeMap<>();
-    for (BsonDocument info :
-        client
-            .getDatabase(database)
-            .listCollections(BsonDocument.class)
-            .filter(filter)
-            .into(new ArrayList<>())) {
-      String name = info.getString("name").getValue();
-      found.put(name, new Definition(new Namespace(database, name), info));
-    }
-    return found;
-  }
 
   static Optional<UUID> serverUuid(BsonDocument info) {
     return info.getDocument("info", new BsonDocument()).get("uuid") instanceof BsonBinary uuid
@@ -61,6 +45,10 @@ record Definition(Namespace name, BsonDocument info) {
     return info.getDocument("options", new BsonDocument());
   }
 
+  boolean mayHaveCollation() {
+    return isNameOnly || options().containsKey("collation");
+  }
+
   /**
    * The server's UUID of a collection. A view or a time series has none, so this returns a hash
    * instead. The hash changes if the definition changes, or if an underlying collection or view is
@@ -70,7 +58,9 @@ record Definition(Namespace name, BsonDocument info) {
    */
   UUID uuid(Map<String, Definition> database) {
     if (isCollection()) {
-      return serverUuid(info).orElseGet(() -> hash(name.toString()));
+      return isNameOnly
+          ? CollectionUuids.ofName(name)
+          : serverUuid(info).orElseGet(() -> hash(name.toString()));
     }
     StringBuilder text = new StringBuilder();
     for (String input : inputs(database)) {

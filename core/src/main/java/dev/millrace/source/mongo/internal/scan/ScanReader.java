@@ -16,6 +16,7 @@ import dev.millrace.source.mongo.MongoSourceOptions;
 import dev.millrace.source.mongo.internal.connection.ConcurrentRequests;
 import dev.millrace.source.mongo.internal.connection.MongoClients;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import dev.millrace.source.mongo.internal.connection.MongoRefusals;
 import dev.millrace.source.mongo.internal.connection.RequestTimes;
 import dev.millrace.source.mongo.internal.protocol.IdOrder;
 import dev.millrace.source.mongo.internal.protocol.SubsetStages;
@@ -55,6 +56,7 @@ public final class ScanReader implements CopySource {
   private final ScanCatalog catalog;
   private final ConcurrentRequests requests;
   private final ScanClock clock;
+  private final ScannedNames scanned;
   private final Consumer<MongoClient> checkServer;
 
   /** The open cursors of views and time series, kept from one page to the next. */
@@ -68,6 +70,7 @@ public final class ScanReader implements CopySource {
       MongoSourceOptions options,
       boolean includesViews,
       ScanClock clock,
+      ScannedNames scanned,
       RequestTimes times,
       Consumer<MongoClient> checkServer) {
     this.options = options;
@@ -75,6 +78,7 @@ public final class ScanReader implements CopySource {
     this.catalog = new ScanCatalog(client, options, includesViews);
     this.requests = new ConcurrentRequests(client, options.uri());
     this.clock = clock;
+    this.scanned = scanned;
     this.checkServer = checkServer;
   }
 
@@ -105,7 +109,7 @@ public final class ScanReader implements CopySource {
         "listing the collections",
         () -> {
           long time = clock.tick();
-          Map<Namespace, Entry> found = catalog.list();
+          Map<Namespace, Entry> found = catalog.list(scanned);
           checkServer.accept(client);
           return new Listing(found, time);
         });
@@ -131,7 +135,8 @@ public final class ScanReader implements CopySource {
   @Override
   public Outcome read(Chunk chunk) {
     Namespace name = chunk.namespace();
-    return call(
+    return callIfAllowed(
+        name,
         "reading " + name,
         () -> {
           Optional<Current> before = catalog.current(name);
@@ -240,7 +245,8 @@ public final class ScanReader implements CopySource {
       return new Outcome.NotAtThatTime();
     }
     Namespace name = wanted.namespace();
-    return call(
+    return callIfAllowed(
+        name,
         "looking up documents of " + name,
         () -> {
           Optional<Current> before = catalog.current(name);
@@ -280,10 +286,8 @@ public final class ScanReader implements CopySource {
    * @param it the collection or view that had this name before the read
    */
   private Outcome unlessRefused(Namespace name, Current it, Supplier<Outcome> read) {
-    if (it.privateInput().isPresent()) {
-      return new Outcome.Refused(
-          "the view reads %s, which has private fields, and could show them under other names: leave the view out, or limit the private fields to other collections with `private.collections`"
-              .formatted(it.privateInput().get()));
+    if (it.exposure().isPresent()) {
+      return new Outcome.Refused(it.exposure().get());
     }
     try {
       return read.get();
@@ -309,6 +313,25 @@ public final class ScanReader implements CopySource {
     return client
         .getDatabase(name.database())
         .getCollection(name.collection(), RawBsonDocument.class);
+  }
+
+  /** As {@link #call}, but a name that is hidden from the user fails only its own read. */
+  private Outcome callIfAllowed(Namespace name, String doing, Supplier<Outcome> body) {
+    return call(
+        doing,
+        () -> {
+          try {
+            return body.get();
+          } catch (MongoCommandException e) {
+            if (!MongoRefusals.isForbidden(e) || MongoFailures.isMissingLogin(e)) {
+              throw e;
+            }
+            Optional.ofNullable(idleCursors.remove(name)).ifPresent(ViewCursor::close);
+            return new Outcome.Refused(
+                "the MongoDB user may not read %s (code %d), so Millrace cannot see whether it exists: grant the action `find` on it, or leave it out"
+                    .formatted(name, e.getErrorCode()));
+          }
+        });
   }
 
   private static <T> T call(String doing, Supplier<T> body) {
