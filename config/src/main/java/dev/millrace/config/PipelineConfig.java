@@ -104,7 +104,7 @@ public record PipelineConfig(
       return Optional.of(
           "the audit needs a change stream, and each scan repairs the target anyway: remove `audit`");
     }
-    return source.secondaries().serveSnapshots()
+    return source.secondaries().serveSnapshots() && !source.secondaries().isOptional()
         ? Optional.of("scans read from the primary: remove `source.secondary_reads`")
         : Optional.empty();
   }

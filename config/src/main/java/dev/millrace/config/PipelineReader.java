@@ -139,7 +139,7 @@ final class PipelineReader {
             start(source),
             // Rules may name what views read, which only the database knows.
             new PrivateFieldsReader(source.section("private"), named, deployment, database).read(),
-            SourceLoadReader.secondaries(source),
+            SourceLoadReader.secondaries(source, uri),
             SourceLoadReader.scanLimit(source),
             SourceLoadReader.scanning(source),
             views);

@@ -13,6 +13,7 @@ import dev.millrace.source.Secondaries;
 import dev.millrace.source.StartFrom;
 import dev.millrace.source.Subset;
 import dev.millrace.source.Views;
+import dev.millrace.source.mongo.MongoUri;
 import dev.millrace.source.mongo.Scope;
 import java.util.List;
 import java.util.Optional;
@@ -55,9 +56,13 @@ public record SourceConfig(
     collections = List.copyOf(collections);
     exclude = List.copyOf(exclude);
     operations = Set.copyOf(operations);
+    if (secondaries.isOptional() && (scanning.when() == Scanning.When.ALWAYS || !views.isNone())) {
+      // Scans and views read from the primary, whatever the URI prefers.
+      secondaries = Secondaries.NONE;
+    }
   }
 
-  /** Creates settings without private fields, secondaries or a scan limit. */
+  /** Creates settings without private fields or a scan limit, whose URI chooses the secondaries. */
   public SourceConfig(
       Secret uri,
       Optional<String> database,
@@ -78,7 +83,7 @@ public record SourceConfig(
         preImage,
         start,
         PrivateFields.NONE,
-        Secondaries.NONE,
+        MongoUri.impliedSecondaries(uri.reveal(), List.of()),
         ScanLimit.NONE,
         Scanning.NEVER,
         Views.NONE);

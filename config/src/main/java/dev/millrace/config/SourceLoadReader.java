@@ -6,6 +6,7 @@ import dev.millrace.settings.Words;
 import dev.millrace.source.ScanLimit;
 import dev.millrace.source.Scanning;
 import dev.millrace.source.Secondaries;
+import dev.millrace.source.mongo.MongoUri;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,12 +22,14 @@ final class SourceLoadReader {
 
   private SourceLoadReader() {}
 
-  static Secondaries secondaries(Section source) {
+  static Secondaries secondaries(Section source, String uri) {
     Optional<Secondaries.Reads> reads = Words.of(Secondaries.Reads.class).in(source, READS);
-    if (source.has(TAGS) && !source.has(READS)) {
+    List<Map<String, String>> tags = tagSets(source);
+    Secondaries implied = MongoUri.impliedSecondaries(uri, tags);
+    if (source.has(TAGS) && !source.has(READS) && !implied.serveSnapshots()) {
       source.fault(READS, "nothing, although secondary_tags is set", "snapshots or all");
     }
-    return new Secondaries(reads.orElse(Secondaries.Reads.NONE), tagSets(source));
+    return reads.map(it -> new Secondaries(it, tags)).orElse(implied);
   }
 
   private static List<Map<String, String>> tagSets(Section source) {

@@ -18,7 +18,7 @@ class SourceLoadConfigTest extends ConfigFixture {
     return """
     pipelines:
       - name: a
-        source: {uri: "mongodb://h/a?readPreference=secondary", %s}
+        source: {uri: "mongodb://h/a?readPreference=nearest", %s}
         sink: {type: stdout}
     """
         .formatted(keys);
@@ -38,6 +38,26 @@ class SourceLoadConfigTest extends ConfigFixture {
   void tagsAreAMappingAListOrText(String tags) throws IOException {
     assertThat(one(file("secondary_reads: ALL, secondary_tags: " + tags)).source().secondaries())
         .isEqualTo(new Secondaries(Reads.ALL, List.of(Map.of("use", "Reports", "rack", "7"))));
+  }
+
+  private SourceConfig preferringSecondary(String keys) throws IOException {
+    return one(file(keys).replace("=nearest", "=secondary")).source();
+  }
+
+  @Test
+  void theUrisPreferenceForASecondaryIsTheDefaultOfSnapshots() throws IOException {
+    assertThat(preferringSecondary("scan: auto").secondaries())
+        .isEqualTo(new Secondaries(Reads.SNAPSHOTS, List.of(), true));
+    assertThat(preferringSecondary("secondary_tags: {use: reports}").secondaries())
+        .isEqualTo(new Secondaries(Reads.SNAPSHOTS, List.of(Map.of("use", "reports")), true));
+    assertThat(preferringSecondary("secondary_reads: snapshots").secondaries().isOptional())
+        .isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"secondary_reads: none", "scan: always", "views: [totals]"})
+  void settingsOverruleTheUrisPreference(String keys) throws IOException {
+    assertThat(preferringSecondary(keys).secondaries()).isEqualTo(Secondaries.NONE);
   }
 
   @Test

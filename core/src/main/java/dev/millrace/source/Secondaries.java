@@ -9,13 +9,15 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Which reads go to secondaries, and to which of them. These reads never fall back to the primary.
+ * Which reads go to secondaries, and to which of them.
  *
  * @param tagSets in order of preference: the first set that matches a secondary counts, and a
  *     secondary must have all tags of the set. If there are none, the URI's {@code
  *     readPreferenceTags} apply, or else any secondary matches.
+ * @param isOptional whether the primary serves the reads if no matching secondary is usable.
+ *     Otherwise the reads wait for one. Only {@link Reads#SNAPSHOTS} can be optional.
  */
-public record Secondaries(Reads reads, List<Map<String, String>> tagSets) {
+public record Secondaries(Reads reads, List<Map<String, String>> tagSets, boolean isOptional) {
   /** Everything is read from the primary. */
   public static final Secondaries NONE = new Secondaries(Reads.NONE, List.of());
 
@@ -33,7 +35,15 @@ public record Secondaries(Reads reads, List<Map<String, String>> tagSets) {
   }
 
   public Secondaries {
+    if (isOptional && reads != Reads.SNAPSHOTS) {
+      throw new IllegalArgumentException("only SNAPSHOTS can be optional, and not " + reads);
+    }
     tagSets = tagSets.stream().map(Map::copyOf).toList();
+  }
+
+  /** Selects reads that never fall back to the primary. */
+  public Secondaries(Reads reads, List<Map<String, String>> tagSets) {
+    this(reads, tagSets, false);
   }
 
   /** Parses {@code name:value,name:value}; empty if the text has another form. */
@@ -72,11 +82,11 @@ public record Secondaries(Reads reads, List<Map<String, String>> tagSets) {
   }
 
   /**
-   * Returns a copy that reads the change stream from secondaries too, if snapshots use them. It is
-   * for work outside the pipeline that opens its own stream, such as {@code verify}.
+   * Returns a copy that reads the change stream from secondaries too, if snapshots require them. It
+   * is for work outside the pipeline that opens its own stream, such as {@code verify}.
    */
   public Secondaries withStream() {
-    return serveSnapshots() ? new Secondaries(Reads.ALL, tagSets) : this;
+    return serveSnapshots() && !isOptional ? new Secondaries(Reads.ALL, tagSets) : this;
   }
 
   /** Describes the members for messages: {@code secondary with the tags use:reports}. */

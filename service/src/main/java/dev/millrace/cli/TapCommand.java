@@ -74,7 +74,7 @@ import tools.jackson.databind.json.JsonMapper;
       "  replica_set  Name of the replica set. Default: none; the tap connects only to host, which may be a secondary.",
       "  ssl  true: use TLS. Default: false.",
       "  verify_mode  false: accept any TLS certificate. Default: true.",
-      "  secondary_reads  snapshots or all: read documents, or also changes, from a secondary. Default: none.",
+      "  secondary_reads  snapshots or all: read documents, or also changes, from a secondary. Default: snapshots if the URI has readPreference=secondary, or else none.",
       "  secondary_tags  The tags of that secondary, such as use:reports. Default: any secondary.",
       "  include_schemas_in_destination_stream_name  true: name streams database_collection. Default: false.",
       "  describe_all_fields  true: give each field one type in schemas, which targets that load tables require. Default: false.",

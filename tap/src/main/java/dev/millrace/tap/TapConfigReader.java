@@ -4,6 +4,7 @@ import dev.millrace.config.ConfigProblem;
 import dev.millrace.settings.Secret;
 import dev.millrace.settings.Words;
 import dev.millrace.source.Secondaries;
+import dev.millrace.source.mongo.MongoUri;
 import dev.millrace.source.mongo.internal.connection.ConnectionStrings;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -97,7 +98,7 @@ public final class TapConfigReader {
             text("database"),
             inNames,
             everyField,
-            secondaries(),
+            secondaries(secret),
             Optional.empty(),
             namesDiffer);
       }
@@ -105,7 +106,7 @@ public final class TapConfigReader {
     Secret secret = new Secret(ofParts());
     Optional<String> login = text("auth_database").or(() -> text("database"));
     return new TapConfig(
-        secret, login, inNames, everyField, secondaries(), direct(secret), namesDiffer);
+        secret, login, inNames, everyField, secondaries(secret), direct(secret), namesDiffer);
   }
 
   private static Optional<Secret> direct(Secret uri) {
@@ -238,17 +239,18 @@ public final class TapConfigReader {
     return valid ? Integer.parseInt(port) : 27_017;
   }
 
-  private Secondaries secondaries() {
+  private Secondaries secondaries(Secret uri) {
     Words<Secondaries.Reads> words = Words.of(Secondaries.Reads.class);
     Optional<Secondaries.Reads> reads = parsed("secondary_reads", words::named, words.expected());
     List<Map<String, String>> tags =
         parsed("secondary_tags", Secondaries::tagSets, Secondaries.TAGS).orElse(List.of());
-    if (!tags.isEmpty() && !settings.hasNonNull("secondary_reads")) {
+    Secondaries implied = MongoUri.impliedSecondaries(uri.reveal(), tags);
+    if (!tags.isEmpty() && !settings.hasNonNull("secondary_reads") && !implied.serveSnapshots()) {
       problems.add(
           new ConfigProblem(
               "secondary_reads", "nothing, although secondary_tags is set", "snapshots or all"));
     }
-    return new Secondaries(reads.orElse(Secondaries.Reads.NONE), tags);
+    return reads.map(it -> new Secondaries(it, tags)).orElse(implied);
   }
 
   private <T> Optional<T> parsed(

@@ -79,7 +79,7 @@ public final class MongoTables implements Tables {
   public MongoTables(String uri, Secondaries secondaries) {
     this.uri = uri;
     this.client = MongoClients.withOneConnection(uri);
-    this.reads = DocumentReads.ofSnapshots(client, secondaries, uri);
+    this.reads = DocumentReads.ofTap(client, secondaries, uri);
   }
 
   @Override

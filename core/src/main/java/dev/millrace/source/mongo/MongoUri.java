@@ -5,11 +5,15 @@ import dev.millrace.internal.Unlisted;
 import dev.millrace.settings.Addresses;
 import dev.millrace.settings.DatabaseLogin;
 import dev.millrace.settings.Settings;
+import dev.millrace.source.Secondaries;
 import dev.millrace.source.mongo.internal.connection.ConnectionStrings;
 import dev.millrace.source.mongo.internal.connection.MongoLogins;
+import dev.millrace.source.mongo.internal.connection.UriPreference;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
@@ -49,6 +53,18 @@ public final class MongoUri {
             ConnectionStrings.problems(uri)
                 .forEach(problem -> fault.accept(problem.found(), problem.expected())));
     return wrong.isEmpty();
+  }
+
+  /**
+   * Returns what an unset {@code secondary_reads} means: with {@code readPreference=secondary},
+   * snapshots use a secondary if one is usable.
+   *
+   * @param tagSets the setting {@code secondary_tags}
+   */
+  public static Secondaries impliedSecondaries(String uri, List<Map<String, String>> tagSets) {
+    return UriPreference.of(uri).filter("secondary"::equalsIgnoreCase).isPresent()
+        ? new Secondaries(Secondaries.Reads.SNAPSHOTS, tagSets, true)
+        : Secondaries.NONE;
   }
 
   /**

@@ -125,7 +125,7 @@ public final class Preflight {
         // The other checks would only fail for the same reason.
         return List.copyOf(findings);
       }
-      SecondaryCheck.of(options).ifPresent(findings::add);
+      SecondaryCheck.of(client, options).ifPresent(findings::add);
       checkDatabase(client);
       checkCollections(client);
       checkViewsAndTimeSeries(client);
@@ -145,6 +145,7 @@ public final class Preflight {
   List<Finding> runForScans(Map<String, Set<String>> namedByTarget, boolean hasViews) {
     findings.clear();
     try (MongoClient client = MongoClients.connect(options.uri())) {
+      SecondaryCheck.ofScans(options).ifPresent(findings::add);
       checkDatabase(client);
       checkHiddenCollections(client);
       checkUnusedRules(new UnusedRules(client, options, hasViews), namedByTarget);

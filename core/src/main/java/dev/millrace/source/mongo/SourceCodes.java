@@ -145,8 +145,8 @@ public final class SourceCodes implements CodeSection {
         new Code(
             "MR-SOURCE-READ-PREFERENCE",
             Reaction.REPORTS,
-            "The URI has a `readPreference`, but Millrace reads from the primary.",
-            "To read from secondaries, set `secondary_reads`. Otherwise remove the option from the URI."),
+            "The URI has a `readPreference`, but Millrace reads from the primary. Without `secondary_reads`, Millrace follows only `readPreference=secondary`, and only if a matching secondary is usable. Scans and views always read from the primary.",
+            "To require a secondary, set `secondary_reads`. Check the members with `rs.status()` and their tags with `rs.conf()`. To read from the primary, remove the option from the URI."),
         new Code(
             "MR-SOURCE-CURSOR-LOST",
             Reaction.RETRIES,

@@ -274,6 +274,36 @@ class SecondaryReadsTest {
   }
 
   @Test
+  void anOptionalSecondaryServesReadsUntilItNoLongerMatches() {
+    insertEverywhere(1);
+    Secondaries optional = new Secondaries(Reads.SNAPSHOTS, tagged.tagSets(), true);
+    try (CopySource source =
+        new MongoSourceOpener(r.options().with(optional)).copying(CopyState.Edits.NONE)) {
+      Copying copying = Copying.of(source, r.named("orders"));
+      servers.holdReplication(member);
+      orders.insertOne(doc("{_id: 2}"));
+      long time = source.now();
+      assertThat(Copying.keys(whileItLags(() -> copying.read(Copying.ALL, time, false, 10))))
+          .hasSize(2);
+
+      servers.reconfigure(it -> it.getArray("members").get(member).asDocument().remove("tags"));
+      try {
+        servers.holdReplication(member);
+        await()
+            .ignoreExceptionsInstanceOf(MillraceException.class)
+            .until(() -> {
+              // Only the primary can answer as of this time.
+              orders.updateOne(doc("{_id: 2}"), doc("{$inc: {n: 1}}"));
+              return Copying.keys(copying.read(Copying.ALL, source.now(), false, 10)).size() == 2;
+            });
+      } finally {
+        servers.resumeReplication(member);
+        servers.tagNodes();
+      }
+    }
+  }
+
+  @Test
   void checkRefusesADirectConnection() {
     assertThat(check(servers.directUri(servers.awaitPrimary()), tagged).getLast().code())
         .isEqualTo("MR-SOURCE-NO-SECONDARY");

@@ -13,21 +13,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Creates MongoDB clients with Millrace's timeouts. They read from the primary, unless a command
  * asks for {@link SecondaryMembers}: a secondary may be behind the stream or a saved position.
  */
 public final class MongoClients {
-  private static final Logger LOG = LoggerFactory.getLogger(MongoClients.class);
   private static final int SELECTION_MILLIS = 5_000;
   private static final Pattern TIMEOUT = Pattern.compile("(?i)([?&;])timeoutMS=(\\d*)[&;]?");
-  private static final AtomicBoolean REPORTED = new AtomicBoolean();
 
   /**
    * Session options without causal consistency, so that the driver adds no cluster time to a read
@@ -58,17 +53,6 @@ public final class MongoClients {
 
   public static String withoutTimeout(String uri) {
     return TIMEOUT.matcher(uri).replaceAll("$1");
-  }
-
-  private static void reportWithoutEffect(ConnectionString connection) {
-    ReadPreference preference = connection.getReadPreference();
-    if (preference != null
-        && !preference.equals(ReadPreference.primary())
-        && REPORTED.compareAndSet(false, true)) {
-      LOG.info(
-          "readPreference={} in the MongoDB URI has no effect: the setting `secondary_reads` decides whether Millrace reads from secondaries",
-          preference.getName());
-    }
   }
 
   /**
@@ -183,7 +167,6 @@ public final class MongoClients {
   private static MongoClientSettings.Builder settings(String uri, Duration readTimeout) {
     Integer limit = timeoutMillis(uri);
     ConnectionString connection = ConnectionStrings.parse(withoutTimeout(uri));
-    reportWithoutEffect(connection);
     MongoClientSettings.Builder settings =
         ConnectionStrings.settings(withoutTimeout(uri))
             .applyToClusterSettings(cluster -> cluster.serverSelector(sticky()))

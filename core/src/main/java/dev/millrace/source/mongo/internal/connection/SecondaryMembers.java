@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -28,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The secondaries that a setting selects: their read preference, and the errors about them. */
 public final class SecondaryMembers {
+  private static final String NO_SECONDARY = "MR-SOURCE-NO-SECONDARY";
+
   /** A secondary that lags more does not match. MongoDB accepts no lower value. */
   public static final long MAX_SECONDS_BEHIND = 90;
 
@@ -39,7 +42,6 @@ public final class SecondaryMembers {
 
   private static final long DISCOVERY_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  private static final Pattern MODE = Pattern.compile("(?i)[?&;]readPreference=([^&;]+)");
   private static final Pattern TAGS = Pattern.compile("(?i)[?&;]readPreferenceTags=([^&;]*)");
   private static final BsonDocument PING = new BsonDocument("ping", new BsonInt32(1));
 
@@ -57,15 +59,6 @@ public final class SecondaryMembers {
             wanted.tagSets().stream().map(SecondaryMembers::tagSet).toList(),
             MAX_SECONDS_BEHIND,
             TimeUnit.SECONDS);
-  }
-
-  /** The URI's {@code readPreference}, unless that is the primary. */
-  public static Optional<String> preferredBy(String uri) {
-    return MODE.matcher(uri)
-        .results()
-        .map(found -> found.group(1))
-        .filter(mode -> !mode.equalsIgnoreCase("primary"))
-        .findFirst();
   }
 
   /**
@@ -115,16 +108,28 @@ public final class SecondaryMembers {
       }
     }
     awaitPreferred(client);
-    ClusterDescription cluster = client.getClusterDescription();
-    // With a direct connection, the driver ignores the read preference.
-    if (cluster.getType() == ClusterType.STANDALONE
-        || (cluster.getConnectionMode() == ClusterConnectionMode.SINGLE
-            && cluster.getType() == ClusterType.REPLICA_SET)) {
+    if (isOneServer(client.getClusterDescription())) {
       throw Failure.transientFailure(
-          "MR-SOURCE-NO-SECONDARY",
+          NO_SECONDARY,
           "Millrace cannot read from a secondary, because the URI connects to one server only: the URI needs replicaSet= with the name of the set, and must not have directConnection=true",
           null);
     }
+  }
+
+  /** With a direct connection, the driver ignores the read preference. */
+  static boolean isOneServer(ClusterDescription cluster) {
+    return cluster.getType() == ClusterType.STANDALONE
+        || (cluster.getConnectionMode() == ClusterConnectionMode.SINGLE
+            && cluster.getType() == ClusterType.REPLICA_SET);
+  }
+
+  /**
+   * Whether a member of the replica set matches. Unlike {@link #require}, this waits only until
+   * each member has answered or failed once. The client must already know the primary.
+   */
+  boolean isAnyPresent(MongoClient client) {
+    awaitWhile(() -> !isKnown(client) && awaitsFirstAnswer(client.getClusterDescription()));
+    return isKnown(client);
   }
 
   /**
@@ -133,8 +138,12 @@ public final class SecondaryMembers {
    * a distant first choice, that would repeat at each start.
    */
   private void awaitPreferred(MongoClient client) {
+    awaitWhile(() -> mayFindPreferred(client.getClusterDescription()));
+  }
+
+  private static void awaitWhile(BooleanSupplier isDiscovering) {
     long deadline = System.nanoTime() + DISCOVERY_NANOS;
-    while (mayFindPreferred(client.getClusterDescription())
+    while (isDiscovering.getAsBoolean()
         && deadline - System.nanoTime() > 0
         && !Thread.currentThread().isInterrupted()) {
       LockSupport.parkNanos(DISCOVERY_STEP_NANOS);
@@ -149,9 +158,18 @@ public final class SecondaryMembers {
     TagSet first = tagSet(wanted.tagSets().getFirst());
     List<ServerDescription> members = cluster.getServerDescriptions();
     return members.stream().noneMatch(it -> it.isSecondary() && it.hasTags(first))
-        && members.stream()
-            .anyMatch(it ->
-                it.getState() == ServerConnectionState.CONNECTING && it.getException() == null);
+        && awaitsFirstAnswer(cluster);
+  }
+
+  private static boolean awaitsFirstAnswer(ClusterDescription cluster) {
+    return cluster.getServerDescriptions().stream()
+        .anyMatch(
+            it -> it.getState() == ServerConnectionState.CONNECTING && it.getException() == null);
+  }
+
+  /** Whether this is the error that no secondary matches. */
+  public static boolean isNoneMatching(MillraceException e) {
+    return e.failure().code().equals(NO_SECONDARY);
   }
 
   /** Whether a command for these members can be sent without waiting for one to appear. */
@@ -166,7 +184,7 @@ public final class SecondaryMembers {
 
   private MillraceException noneMatches(RuntimeException cause) {
     return Failure.transientFailure(
-        "MR-SOURCE-NO-SECONDARY",
+        NO_SECONDARY,
         "no %s is available that is at most %d s behind its primary, and Millrace does not read from the primary instead: check the members with rs.status() and their tags with rs.conf(), in a sharded cluster on each shard"
             .formatted(describe(), MAX_SECONDS_BEHIND),
         cause);

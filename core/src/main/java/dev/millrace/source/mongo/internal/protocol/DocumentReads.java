@@ -7,6 +7,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.source.Secondaries;
 import dev.millrace.source.mongo.MongoSourceOptions;
 import dev.millrace.source.mongo.internal.connection.SecondaryMembers;
+import dev.millrace.source.mongo.internal.connection.UriPreference;
 import java.util.function.BiFunction;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.Nullable;
@@ -16,22 +17,36 @@ import org.jspecify.annotations.Nullable;
  * commands use the client directly, which asks the primary. Thread-safe.
  *
  * <p>Methods throw the driver's exceptions, and a transient {@code MillraceException} if no
- * matching secondary can serve the read.
+ * matching secondary can serve a read that requires one.
  */
-public sealed interface DocumentReads permits PrimaryReads, SecondaryReads {
+public sealed interface DocumentReads permits PrimaryReads, SecondaryReads, PreferredReads {
   static DocumentReads ofPrimary(MongoClient client) {
     return new PrimaryReads(client);
   }
 
   /** For snapshots, samples and comparisons. */
   static DocumentReads ofSnapshots(MongoClient client, MongoSourceOptions options) {
-    return ofSnapshots(client, options.secondaries(), options.uri());
+    return of(client, options.secondaries(), options.uri(), /* allowsShards= */ true);
   }
 
-  static DocumentReads ofSnapshots(MongoClient client, Secondaries secondaries, String uri) {
-    return secondaries.serveSnapshots()
-        ? new SecondaryReads(client, new SecondaryMembers(secondaries, uri), false)
-        : ofPrimary(client);
+  /**
+   * For the tap, whose cursors can miss documents on the secondary of a shard. It reads there only
+   * if the setting requires a secondary.
+   */
+  static DocumentReads ofTap(MongoClient client, Secondaries secondaries, String uri) {
+    return of(client, secondaries, uri, /* allowsShards= */ false);
+  }
+
+  private static DocumentReads of(
+      MongoClient client, Secondaries secondaries, String uri, boolean allowsShards) {
+    if (!secondaries.serveSnapshots()) {
+      UriPreference.logOverruled(uri);
+      return ofPrimary(client);
+    }
+    SecondaryMembers members = new SecondaryMembers(secondaries, uri);
+    return secondaries.isOptional()
+        ? new PreferredReads(client, members, uri, allowsShards)
+        : new SecondaryReads(client, members, false);
   }
 
   /** For a change stream and the documents of its events. */

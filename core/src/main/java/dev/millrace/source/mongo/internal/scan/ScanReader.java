@@ -18,6 +18,7 @@ import dev.millrace.source.mongo.internal.connection.MongoClients;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.source.mongo.internal.connection.MongoRefusals;
 import dev.millrace.source.mongo.internal.connection.RequestTimes;
+import dev.millrace.source.mongo.internal.connection.UriPreference;
 import dev.millrace.source.mongo.internal.protocol.IdOrder;
 import dev.millrace.source.mongo.internal.protocol.SubsetStages;
 import dev.millrace.source.mongo.internal.scan.ScanCatalog.Current;
@@ -73,6 +74,7 @@ public final class ScanReader implements CopySource {
       ScannedNames scanned,
       RequestTimes times,
       Consumer<MongoClient> checkServer) {
+    UriPreference.logOverruled(options.uri());
     this.options = options;
     this.client = MongoClients.connect(options.uri(), READ_TIMEOUT, times);
     this.catalog = new ScanCatalog(client, options, includesViews);

@@ -58,7 +58,7 @@ public final class MongoPagedReads implements PagedReads {
   /** Connects on first use. The scope and the subset of the options have no effect. */
   public MongoPagedReads(MongoSourceOptions options) {
     this.client = MongoClients.connect(options.uri(), READ_TIMEOUT.plusSeconds(15));
-    this.reads = DocumentReads.ofSnapshots(client, options);
+    this.reads = DocumentReads.ofTap(client, options.secondaries(), options.uri());
     this.queries = new SnapshotQueries(client, reads, options, () -> server().facts().isSharded());
   }
 
