@@ -1,6 +1,5 @@
 package dev.millrace.model.internal;
 
-import dev.millrace.model.Namespace;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 
@@ -23,8 +22,8 @@ public final class CollectionUuids {
    * Returns a substitute for the UUID of a collection, of which the MongoDB user may see only the
    * name. It stays the same if the collection is replaced.
    */
-  public static UUID ofName(Namespace collection) {
-    UUID hash = UUID.nameUUIDFromBytes(collection.toString().getBytes(StandardCharsets.UTF_8));
+  public static UUID ofName(String namespace) {
+    UUID hash = UUID.nameUUIDFromBytes(namespace.getBytes(StandardCharsets.UTF_8));
     long withVersion = (hash.getMostSignificantBits() & ~0xF000L) | ((long) OF_NAME << 12);
     return new UUID(withVersion, hash.getLeastSignificantBits());
   }

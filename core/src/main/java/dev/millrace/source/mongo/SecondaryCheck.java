@@ -16,7 +16,7 @@ import java.util.Optional;
 /** The part of {@link Preflight} that is about reads from secondaries. */
 final class SecondaryCheck {
   private static final String SET_THE_KEY =
-      "to read from secondaries, set `source.secondary_reads` to snapshots or all (in Kafka Connect: `secondary.reads`)";
+      "to read from secondaries, set `source.secondary_reads` to snapshots or all";
 
   private SecondaryCheck() {}
 

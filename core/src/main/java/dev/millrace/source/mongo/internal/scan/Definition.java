@@ -59,7 +59,7 @@ record Definition(Namespace name, BsonDocument info, boolean isNameOnly) {
   UUID uuid(Map<String, Definition> database) {
     if (isCollection()) {
       return isNameOnly
-          ? CollectionUuids.ofName(name)
+          ? CollectionUuids.ofName(name.toString())
           : serverUuid(info).orElseGet(() -> hash(name.toString()));
     }
     StringBuilder text = new StringBuilder();

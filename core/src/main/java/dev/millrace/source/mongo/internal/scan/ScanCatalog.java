@@ -116,7 +116,8 @@ public final class ScanCatalog {
     List<Namespace> doubtful = unlisted.stream().filter(databases.mayHide()).toList();
     for (Namespace name : doubtful) {
       if (mayExist(name, earlier.contains(name))) {
-        found.put(name, new Entry.Copyable(CollectionUuids.ofName(name), false, -1, -1, true));
+        found.put(
+            name, new Entry.Copyable(CollectionUuids.ofName(name.toString()), false, -1, -1, true));
       }
     }
     scope.named().stream()
