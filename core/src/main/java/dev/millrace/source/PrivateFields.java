@@ -96,6 +96,14 @@ public record PrivateFields(List<Field> fields, String hashKey, List<String> asW
       return NamePattern.matches(collections, collection);
     }
 
+    /** Whether this rule applies to the field of the other, in all its collections. */
+    public boolean includes(Field inner) {
+      return isIn(inner.collections)
+          && (path.endsWith("." + EVERY)
+              ? inner.path.startsWith(path.substring(0, path.length() - 1))
+              : (inner.path + ".").startsWith(path + "."));
+    }
+
     /**
      * Whether both rules can apply to the same collection, and their paths match the same field or
      * one path lies inside the other.

@@ -71,6 +71,11 @@ public record Subset(BsonDocument filter, BsonDocument projection, List<Rule> ru
     return isProjecting() || rules.stream().anyMatch(rule -> rule.subset().isProjecting());
   }
 
+  /** Whether any collection has another projection than the general one. */
+  public boolean projectsByName() {
+    return rules.stream().anyMatch(rule -> !rule.subset().projection().equals(projection));
+  }
+
   public boolean isAll() {
     return !filtersAny() && !projectsAny();
   }

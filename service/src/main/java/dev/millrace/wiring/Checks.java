@@ -3,6 +3,7 @@ package dev.millrace.wiring;
 import dev.millrace.api.PipelineInfo;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
+import dev.millrace.checkpoint.internal.scope.RecordedPrivateFields;
 import dev.millrace.checkpoint.internal.scope.RestoredSource;
 import dev.millrace.client.ConfigurationMatch;
 import dev.millrace.client.RunningInstance;
@@ -168,6 +169,12 @@ public final class Checks {
             .orElse(CopyState.NONE)
             .edits();
     List<Finding> findings = new ArrayList<>(source.findings());
+    source
+        .stored()
+        .flatMap(Stored::checkpoint)
+        .flatMap(it -> RecordedPrivateFields.refusal(it, wiring.recordedSettings(pipeline)))
+        .map(Finding::fault)
+        .ifPresent(findings::add);
     try {
       if (findings.stream().map(Finding::code).noneMatch(WITHOUT_OPLOG::contains)) {
         try (CopySource reader = wiring.source(pipeline).copying(edits)) {

@@ -3,6 +3,7 @@ package dev.millrace.wiring;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.internal.MovedStore;
 import dev.millrace.checkpoint.internal.PositionKeeper;
+import dev.millrace.checkpoint.internal.scope.RecordedPrivateFields;
 import dev.millrace.checkpoint.internal.scope.StoredScope;
 import dev.millrace.checkpoint.mongo.MongoCheckpointStore;
 import dev.millrace.checkpoint.mongo.MongoRosterStore;
@@ -25,6 +26,7 @@ import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
+import dev.millrace.model.LastingSetting;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
@@ -111,7 +113,7 @@ public final class Wiring {
             limits.stopWithin(),
             pipeline.target().mirrorsDocuments() ? pipeline.copy() : pipeline.copy().forLog())
         .gathering(pipeline.gather())
-        .storing(pipeline.recordedSettings())
+        .storing(recordedSettings(pipeline))
         .holding(holds(pipeline));
   }
 
@@ -201,8 +203,8 @@ public final class Wiring {
 
   /**
    * Returns the operations to read from the change stream. Snapshots need all events about whole
-   * collections, even those that the target does not receive. Private fields of single collections
-   * need the renames.
+   * collections, even those that the target does not receive. Rules that hide fields of single
+   * collections need those that give a name to other documents.
    */
   private static Set<Operation> streamedOperations(PipelineConfig pipeline) {
     Set<Operation> operations = EnumSet.copyOf(pipeline.source().operations());
@@ -212,8 +214,9 @@ public final class Wiring {
           operations.add(operation);
         }
       }
-    } else if (pipeline.source().privateFields().dependOnNames()) {
-      operations.add(Operation.RENAME);
+    } else if (pipeline.source().privateFields().dependOnNames()
+        || pipeline.source().subset().projectsByName()) {
+      operations.addAll(List.of(Operation.RENAME, Operation.DROP));
     }
     return operations;
   }
@@ -242,10 +245,19 @@ public final class Wiring {
         : collections(pipeline).checkFields(ofTarget, edits);
   }
 
+  /** The settings that the pipeline's checkpoints record. */
+  List<LastingSetting> recordedSettings(PipelineConfig pipeline) {
+    List<LastingSetting> all = new ArrayList<>(pipeline.recordedSettings());
+    if (config.origin().file().isEmpty()) {
+      all.add(RecordedPrivateFields.FROM_OPTIONS);
+    }
+    return all;
+  }
+
   /** Creates the holds for one set of settings. It asks no server. */
   Holds holds(PipelineConfig pipeline) {
     boolean keepsEachChange =
-        !pipeline.target().mirrorsDocuments() || lastStates(pipeline) == LastStates.OF_DELETED;
+        !pipeline.target().mirrorsDocuments() || lastStates(pipeline) != LastStates.NONE;
     Predicate<Namespace> needsEveryChange =
         name ->
             keepsEachChange

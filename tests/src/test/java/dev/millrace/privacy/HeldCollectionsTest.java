@@ -288,6 +288,25 @@ class HeldCollectionsTest extends RelayFixture {
   }
 
   @Test
+  void aProjectionOfOneCollectionFollowsRenamesThatTheTargetDoesNotGet() throws Exception {
+    String source =
+        "per_collection: {users: {projection: {email: 0}}}, operations: [insert, update, replace, delete]";
+    Relay relay = run(configure(source, "snapshot: never, " + sqlite("")));
+    add("users", "{_id: 1, email: 'canary'}");
+    rename("users", "contacts");
+    collection("contacts").drop();
+    add("contacts", "{_id: 2, email: 'public'}");
+    awaitRows(relay, "contacts", 1, "public");
+
+    add("users", "{_id: 3}");
+    rename("users", "users_old");
+    add("users_old", "{_id: 4, email: 'canary'}");
+    assertThat(relay.awaitStopped()).contains("the whole pipeline waits", "users_old");
+    assertThat(rows("users")).hasSize(2);
+    assertThat(rows("users_old")).isEmpty();
+  }
+
+  @Test
   void aPipelineWithoutSnapshotsStopsBeforeTheChangeAndLosesNothing() throws Exception {
     String rest = "snapshot: never, " + sqlite("");
     String operations = ", operations: [insert, update, replace, delete]";
@@ -306,6 +325,67 @@ class HeldCollectionsTest extends RelayFixture {
         run(configure("private: {collections: {'users*': {mask: [email]}}}" + operations, rest));
     awaitRows(relay, "users_old", 1, "***");
     awaitRows(relay, "orders", 1, "");
+  }
+
+  @Test
+  void theRowsThatADropWouldKeepAreNotSkipped() throws Exception {
+    add("users", "{_id: 1}");
+    String rest = sqlite("on_drop: keep");
+    Relay relay = run(configure("private: {mask: [Email]}", rest));
+    awaitRows(relay, "users", 1, "");
+    add("users", "{_id: 2, email: 'canary'}");
+    assertThat(relay.awaitStopped()).contains("the whole pipeline waits");
+    relay.stop();
+    collection("users").drop();
+
+    awaitRows(run(configure("private: {mask: [email]}", rest)), "users", 1, "***");
+  }
+
+  @Test
+  void aRenameCountsIfItsEventIsSkippedOrThePipelineGetsANewName() throws Exception {
+    add("users", "{_id: 1, email: 'canary'}");
+    Path file = configure(OF_USERS);
+    Relay relay = run(file);
+    awaitRows(relay, "users", 1, "***");
+    relay.stop();
+    rename("users", "users_old");
+    Said moved = millrace(Map.of(), "position", "set", "--now", "-f", file.toString());
+    assertThat(moved.code()).as(moved.err()).isZero();
+    touch("users_old");
+
+    relay = run(file);
+    awaitHeld(relay, "users_old");
+    relay.stop();
+    relay = run(Files.writeString(file, Files.readString(file).replace("name: p,", "name: q,")));
+
+    awaitHeld(relay, "users_old");
+    assertNoLeak(relay, "users_old");
+  }
+
+  @Test
+  void aFileMustHaveTheRulesOfTheCopyThatItContinues() throws Exception {
+    add("users", "{_id: 1, email: 'canary'}");
+    Said copied =
+        millrace(
+            Map.of(),
+            "copy",
+            mongo().uri(database),
+            table().toString(),
+            "--pipeline",
+            "p",
+            "--mask",
+            "users:email");
+    assertThat(copied.code()).as(copied.err()).isZero();
+    Path file = configure("private: {mask: [phone]}");
+    assertThat(millrace(Map.of(), "check", file.toString()).out()).contains("MR-PRIVATE-MISSING");
+    Relay relay = relay("refused", Map.of(), file.toString()).inThisJvm();
+    relay.start();
+    relay.awaitSaid("collections: {users: {mask: [email]}}");
+    relay.stop();
+    assertThat(rows("users")).singleElement().asString().contains("***");
+
+    run(configure(OF_USERS)).stop();
+    awaitRows(run(configure("private: {mask: [phone]}")), "users", 1, "canary");
   }
 
   @Test

@@ -217,6 +217,11 @@ public final class Owners {
     return writers.values().stream().filter(it -> !it.pipeline().equals(store.pipeline())).toList();
   }
 
+  /** The last checkpoints of the other pipelines, as far as the target has them. */
+  public List<Checkpoint> checkpointsOfNeighbours() {
+    return neighbours().stream().flatMap(it -> store.checkpointOf(it.pipeline()).stream()).toList();
+  }
+
   /**
    * Takes a foreign table whose rows the caller knows to equal its collection. Returns false if an
    * owner is known to run, or another pipeline was faster.

@@ -113,6 +113,11 @@ public final class SourceCodes implements CodeSection {
             "A collection was renamed, and the settings hide fewer of its fields under the new name. Its rows stay as they are. Millrace holds the collection back before it would deliver such a field.",
             PrivateFieldRewriter.ADVICE_AFTER_RENAME + " Or add the new name to `source.exclude`."),
         new Code(
+            "MR-PRIVATE-MISSING",
+            Reaction.STOPS,
+            "A file continues a `copy`, but lacks a field of its --mask, --hash or --omit. A snapshot would replace the hidden values with readable ones.",
+            "Add the rules from the message to `source.private`. To give one up, remove it after the file has run once."),
+        new Code(
             "MR-PRIVATE-HELD",
             Reaction.CONTINUES,
             "The documents of a collection would show values that seem private: a rule hides nothing but resembles a visible name, the collection was renamed, or its own projection replaces the pipeline's. The collection gets no changes, and a new snapshot afterwards. Other collections continue, but commit points wait. If no snapshot could make up for the skipped changes, the pipeline stops before the first of them.",

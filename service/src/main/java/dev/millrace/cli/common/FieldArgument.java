@@ -86,15 +86,6 @@ public final class FieldArgument {
     return words.toString();
   }
 
-  /** Whether the first rule applies to the field of the second, in all its collections. */
-  public static boolean includes(Field outer, Field inner) {
-    String path = outer.path();
-    return outer.isIn(inner.collections())
-        && (path.endsWith(".*")
-            ? inner.path().startsWith(path.substring(0, path.length() - 1))
-            : (inner.path() + ".").startsWith(path + "."));
-  }
-
   static String optionOf(Treatment treatment) {
     return switch (treatment) {
       case MASK -> MASK;

@@ -51,9 +51,8 @@ public final class HiddenFields {
         before.stream()
             .filter(rule ->
                 revealed.stream()
-                    .noneMatch(it ->
-                        FieldArgument.includes(it, rule)
-                            || FieldArgument.includes(it, withDatabase(rule, pipeline))))
+                    .noneMatch(
+                        it -> it.includes(rule) || it.includes(withDatabase(rule, pipeline))))
             .toList();
   }
 
@@ -92,7 +91,7 @@ public final class HiddenFields {
 
   private boolean isStillHidden(Field earlier) {
     return pipeline.source().privateFields().fields().stream()
-        .filter(it -> FieldArgument.includes(it, earlier))
+        .filter(it -> it.includes(earlier))
         .anyMatch(it ->
             WEAKEST_FIRST.indexOf(it.treatment()) >= WEAKEST_FIRST.indexOf(earlier.treatment()));
   }

@@ -173,6 +173,12 @@ record CopySummary(
   }
 
   private Optional<Phrase> gapOf(CopyView.Collection it) {
+    if (Reason.decode(it.reason()).is(Reason.Kind.PRIVATE_HELD)) {
+      return Optional.of(
+          Phrase.of(
+              "{}, which is --as-written here. If you correct a field in --mask, --hash or --omit, also give its old spelling to --reveal",
+              Phrase.about(it.namespace(), it.reason())));
+    }
     if (it.status().isPending() || it.suspended()) {
       return Optional.of(
           Phrase.about(

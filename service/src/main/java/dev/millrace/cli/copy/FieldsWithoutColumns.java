@@ -71,7 +71,7 @@ final class FieldsWithoutColumns {
 
   private boolean isPrivate(Namespace name, String path) {
     Field field = new Field(name.collection(), path, Treatment.EXCLUDE);
-    return privateFields.stream().anyMatch(it -> FieldArgument.includes(it, field));
+    return privateFields.stream().anyMatch(it -> it.includes(field));
   }
 
   private static Finding ofExcluded(String pattern, List<Field> readable) {

@@ -97,7 +97,7 @@ final class SecretFields {
         paths.entrySet().stream()
             .flatMap(it ->
                 it.getValue().stream().map(path -> new Field(it.getKey(), path, Treatment.MASK)))
-            .filter(rule -> hidden.stream().noneMatch(it -> FieldArgument.includes(it, rule)))
+            .filter(rule -> hidden.stream().noneMatch(it -> it.includes(rule)))
             .toList();
     return rules.isEmpty()
         ? Optional.empty()

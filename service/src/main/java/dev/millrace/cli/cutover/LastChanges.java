@@ -7,7 +7,9 @@ import dev.millrace.config.PipelineConfig;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
 import dev.millrace.ha.SoloLeadership;
+import dev.millrace.internal.Reason;
 import dev.millrace.model.Checkpoint;
+import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
@@ -66,6 +68,7 @@ final class LastChanges implements AutoCloseable {
         start();
         continue;
       }
+      stored.checkpoint().ifPresent(LastChanges::refuseHolds);
       List<String> gaps = cutover.gaps();
       Optional<String> lag =
           lag(stored.checkpoint().orElseThrow(CutoverSteps::neverRan))
@@ -120,6 +123,18 @@ final class LastChanges implements AutoCloseable {
     localPipeline = started;
     started.start();
     started.begun().join();
+  }
+
+  /** Only other settings end a hold, and the applications are stopped while this command waits. */
+  private static void refuseHolds(Checkpoint checkpoint) {
+    List<String> holds =
+        checkpoint.copy().collections().values().stream()
+            .map(CollectionCopy::reason)
+            .filter(it -> Reason.decode(it).is(Reason.Kind.PRIVATE_HELD))
+            .toList();
+    if (!holds.isEmpty()) {
+      throw CutoverSteps.failure(CutoverCodes.INCOMPLETE, "the target lacks documents", holds);
+    }
   }
 
   private Optional<String> lag(Checkpoint checkpoint) {

@@ -97,7 +97,7 @@ class HiddenFieldsTest extends CopyFixture {
     insert("notes", "{_id: 1, text: 'public'}");
 
     assertThat(failed(ExitCode.FAILED, "--mask", "emial"))
-        .contains("MR-PRIVATE-HELD", "write email instead of emial");
+        .contains("MR-PRIVATE-HELD", "write email instead of emial", "--reveal", "--as-written");
     assertThat(allRows()).contains("public").doesNotContain("canary");
 
     copied("--mask", "email", "--reveal", "emial");

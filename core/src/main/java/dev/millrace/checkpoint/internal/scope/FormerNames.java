@@ -68,6 +68,17 @@ public record FormerNames(Map<Namespace, Set<Namespace>> byPresentName) {
     return byPresentName.getOrDefault(present, Set.of());
   }
 
+  /** Returns the former names that either of the two has. */
+  public FormerNames and(FormerNames other) {
+    Map<Namespace, Set<Namespace>> all = new HashMap<>(byPresentName);
+    other.byPresentName.forEach((present, former) ->
+        all.merge(
+            present,
+            former,
+            (one, more) -> Stream.concat(one.stream(), more.stream()).collect(Collectors.toSet())));
+    return new FormerNames(all);
+  }
+
   /** Follows a rename, which also replaces the collection that had the new name. */
   public FormerNames renamed(Namespace from, Namespace to) {
     Map<Namespace, Set<Namespace>> next = new HashMap<>(byPresentName);

@@ -1,7 +1,6 @@
 package dev.millrace.engine.internal.pipeline;
 
 import dev.millrace.checkpoint.CheckpointStore;
-import dev.millrace.checkpoint.internal.scope.FormerNames;
 import dev.millrace.checkpoint.internal.scope.RestoredSource;
 import dev.millrace.engine.PipelinePlan;
 import dev.millrace.engine.SettingChanges;
@@ -21,15 +20,11 @@ import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
 import dev.millrace.source.internal.exact.DocumentTimes;
 import dev.millrace.source.internal.exact.TimedSource;
-import dev.millrace.source.internal.holds.Holds;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,7 +61,7 @@ record FirstCheckpoint(Checkpoint checkpoint, Optional<DocumentTimes> documentTi
     if (!history.isLost() && target.stored().filter(RestoredSource::isNotedIn).isPresent()) {
       start = RestoredSource.notedIn(start);
     }
-    start = formerNames(plan.holds(), history, reader).notedIn(start);
+    start = StartRenames.find(plan.holds(), source, settled.ownership()).notedIn(start);
     Optional<DocumentTimes> documentTimes =
         TimedSource.timesOf(source.stream()).filter(any -> ExactStart.suits(target.sink()));
     if (documentTimes.isPresent()) {
@@ -105,29 +100,6 @@ record FirstCheckpoint(Checkpoint checkpoint, Optional<DocumentTimes> documentTi
     CopyState decided = applyDecision(plan, decision, settings);
     CopyState marked = ChangedFilters.mark(decided, facts, plan.settings(), target.sink(), reader);
     return target.times().map(it -> StartTimes.storeIn(marked, it, facts)).orElse(marked);
-  }
-
-  /**
-   * Returns the former names that still matter. Without the events since the checkpoint, only the
-   * stored UUIDs show a rename, and the new snapshots are about to erase them.
-   */
-  private static FormerNames formerNames(
-      Holds holds, History history, @Nullable CopySource reader) {
-    Checkpoint stored = history.stored().orElse(null);
-    if (stored == null || !holds.dependOnNames()) {
-      return FormerNames.NONE;
-    }
-    FormerNames names = FormerNames.in(stored);
-    if (reader != null && (!history.continues() || stored.position().isOfScan())) {
-      Map<Namespace, UUID> before = new HashMap<>();
-      stored
-          .copy()
-          .collections()
-          .forEach((name, it) ->
-              Optional.ofNullable(it.uuid()).ifPresent(uuid -> before.put(name, uuid)));
-      names = names.afterListing(before, reader.list(ClusterTime.NONE).uuids());
-    }
-    return names.keeping((former, present) -> !holds.shownAfterRename(former, present).isEmpty());
   }
 
   private static SettingChanges settingChanges(PipelinePlan plan, History history) {

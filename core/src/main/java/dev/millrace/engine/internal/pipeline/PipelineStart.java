@@ -1,11 +1,13 @@
 package dev.millrace.engine.internal.pipeline;
 
 import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.checkpoint.internal.scope.RecordedPrivateFields;
 import dev.millrace.checkpoint.internal.scope.StoredScope;
 import dev.millrace.engine.PipelinePlan;
 import dev.millrace.engine.internal.pipeline.StartFacts.History;
 import dev.millrace.ha.Leadership.Lead;
 import dev.millrace.model.Checkpoint;
+import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.owner.internal.Ownership;
@@ -66,6 +68,12 @@ public record PipelineStart(
     // Connect to the source early. This is safe before fencing, because it reads no change.
     try (Connecting connecting = plan.source().connect()) {
       FencedTarget target = FencedTarget.open(plan, leadershipTerm, metrics, beginning, resources);
+      target
+          .stored()
+          .flatMap(it -> RecordedPrivateFields.refusal(it, plan.settings()))
+          .ifPresent(it -> {
+            throw new MillraceException(it, null);
+          });
       OpenedSource source = OpenedSource.open(plan, connecting, target, beginning, resources);
       StartOwners.Settlement settled = target.owners().settle(source);
       FirstCheckpoint first = FirstCheckpoint.decideAndSave(plan, target, source, settled, metrics);

@@ -66,9 +66,7 @@ final class HidingRules {
   }
 
   boolean dependOnNames() {
-    return subset.rules().stream()
-            .anyMatch(it -> !it.subset().projection().equals(subset.projection()))
-        || privateFields.dependOnNames();
+    return subset.projectsByName() || privateFields.dependOnNames();
   }
 
   /** The name by which the settings know a collection. */
@@ -100,14 +98,14 @@ final class HidingRules {
 
   private boolean mayMean(CollectionRule rule, Namespace collection) {
     String name = nameOf(collection);
-    // Old members of a series are often excluded and then dropped, while the new ones are wanted.
-    boolean isWanted =
-        rule.setting().equals(EXCLUDE)
-            && (scope.patterns().contains(name)
-                || Spelling.differOnlyInDigits(rule.written(), name));
-    return !isWanted
-        && !NamePattern.matches(rule.written(), name)
-        && Spelling.resemblesCollection(rule.written(), name);
+    if (NamePattern.matches(rule.written(), name)) {
+      return false;
+    }
+    // An exclusion is often a precaution, or names a leftover that is dropped later. Its similar
+    // neighbours, such as orders_us beside orders_uk, are then wanted.
+    return rule.setting().equals(EXCLUDE)
+        ? !scope.patterns().contains(name) && Spelling.matchesInAnyCase(rule.written(), name)
+        : Spelling.resemblesCollection(rule.written(), name);
   }
 
   private boolean isMeantAsWritten(Doubt.Rule rule) {

@@ -50,11 +50,8 @@ final class Spelling {
             && hasBeginningWithinOneSlip(text, prefix, prefix.substring(prefix.length() - 1)));
   }
 
-  /** Such names are members of a series, as {@code logs_2025} and {@code logs_2026} are. */
-  static boolean differOnlyInDigits(String written, String name) {
-    return written.replaceAll("\\d", "").equals(name.replaceAll("\\d", ""))
-        || (NamePattern.isPattern(written)
-            && NamePattern.matches(written.replaceAll("\\d", ""), name.replaceAll("\\d", "")));
+  static boolean matchesInAnyCase(String pattern, String name) {
+    return NamePattern.matches(pattern.toLowerCase(Locale.ROOT), name.toLowerCase(Locale.ROOT));
   }
 
   private static boolean hasBeginningWithinOneSlip(String text, String word, String ending) {

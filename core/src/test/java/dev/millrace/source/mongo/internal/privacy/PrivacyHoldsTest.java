@@ -225,14 +225,14 @@ class PrivacyHoldsTest {
   void aMisspeltProjectionOrExclusionHoldsToo() {
     projection = "{Password: 0}";
     project("Staff", "{Password: 0, iban: 0}");
-    excluded = Set.of("Salaries", "logs_2025", "events_2025_*", "order");
+    excluded = Set.of("Salaries", "orders_uk", "system.*", "Orders");
     followed = List.of("*", "orders");
 
     assertThat(isHeld("users", "{password: 1}")).isTrue();
     assertThat(isHeld("staff", "{iban: 1}")).isTrue();
     assertThat(isHeld("salaries", "{_id: 1}")).isTrue();
-    assertThat(isHeld("logs_2026", "{_id: 1}")).isFalse();
-    assertThat(isHeld("events_2026_01", "{_id: 1}")).isFalse();
+    assertThat(isHeld("orders_us", "{_id: 1}")).isFalse();
+    assertThat(isHeld("system_settings", "{_id: 1}")).isFalse();
     assertThat(isHeld("orders", "{_id: 1}")).isFalse();
   }
 
