@@ -112,7 +112,18 @@ enum Disclosure {
   /** Returns why a collection is suspended, blocked or left out. */
   String reason(CopyView.Collection collection) {
     boolean isLeftOut = collection.status() == Status.NOT_COPYABLE && !collection.suspended();
-    return this == ALL || isLeftOut ? collection.reason() : reason(collection.reason());
+    if (this == ALL || isLeftOut) {
+      return collection.reason();
+    }
+    String shown = reason(collection.reason());
+    if (!shown.equals(NEEDS_TOKEN)) {
+      return shown;
+    }
+    // This reason has no code whose explanation could replace it.
+    return (collection.suspended()
+            ? "The target rejects its changes. "
+            : "Its snapshot cannot continue, usually because the MongoDB user may not read it. ")
+        + shown;
   }
 
   /** Keeps the tags, by which commands group the collections. */

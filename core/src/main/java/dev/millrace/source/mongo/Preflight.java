@@ -297,7 +297,7 @@ public final class Preflight {
   /** Whether the database has collections other than those that store resume positions. */
   private boolean hasCollections(MongoClient client, String database) {
     PositionCollections positions =
-        new PositionCollections(DocumentReads.ofSnapshots(client, options), options.scope(), true);
+        new PositionCollections(DocumentReads.ofSamples(client, options), options.scope(), true);
     return client
         .getDatabase(database)
         .listCollectionNames()
@@ -317,7 +317,7 @@ public final class Preflight {
       return;
     }
     PositionCollections positions =
-        new PositionCollections(DocumentReads.ofSnapshots(client, options), scope, true);
+        new PositionCollections(DocumentReads.ofSamples(client, options), scope, true);
     Map<Namespace, BsonDocument> known = new HashMap<>();
     for (String database : databases(client)) {
       for (BsonDocument info : client.getDatabase(database).listCollections(BsonDocument.class)) {

@@ -64,7 +64,7 @@ final class UnusedRules {
   UnusedRules(MongoClient client, MongoSourceOptions options, boolean hasViews) {
     this.hasViews = hasViews;
     this.client = client;
-    this.reads = DocumentReads.ofSnapshots(client, options);
+    this.reads = DocumentReads.ofSamples(client, options);
     this.scope = options.scope();
     this.subset = options.subset();
     this.fields = options.privateFields().fields();

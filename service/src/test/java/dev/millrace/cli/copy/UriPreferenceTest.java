@@ -10,14 +10,25 @@ import dev.millrace.cli.Ran;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.ShardedCluster;
+import dev.millrace.model.Namespace;
+import dev.millrace.model.Operation;
+import dev.millrace.source.FullDocument;
+import dev.millrace.source.PreImage;
+import dev.millrace.source.Secondaries;
+import dev.millrace.source.Subset;
+import dev.millrace.source.mongo.MongoSourceOptions;
+import dev.millrace.source.mongo.SchemaTypes;
+import dev.millrace.source.mongo.Scope;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.bson.BsonDocument;
@@ -68,6 +79,36 @@ class UriPreferenceTest extends CopyFixture {
         .containsOnlyOnce(WARNING)
         .contains("no secondary with the tags node:");
     onPrimary(servers, tap());
+  }
+
+  @Test
+  void aSampleDoesNotComeFromASecondaryThatIsBehind() {
+    int secondary = 1 - servers.awaitPrimary();
+    useReplicaSet(secondary);
+    Namespace late = new Namespace(database, "late");
+    MongoSourceOptions options =
+        new MongoSourceOptions(
+                uri,
+                new Scope(database, List.of(), Set.of()),
+                Subset.ALL,
+                EnumSet.allOf(Operation.class),
+                FullDocument.LOOKUP,
+                PreImage.OFF,
+                0)
+            .with(new Secondaries(Secondaries.Reads.SNAPSHOTS, List.of(), true));
+    servers.holdReplication(secondary);
+    try (SchemaTypes types = new SchemaTypes(options)) {
+      servers
+          .client()
+          .getDatabase(database)
+          .getCollection("late")
+          .withWriteConcern(WriteConcern.W1)
+          .insertOne(new Document("zip", "A1"));
+
+      assertThat(types.sample(late)).hasSize(1);
+    } finally {
+      servers.resumeReplication(secondary);
+    }
   }
 
   @Test

@@ -398,6 +398,10 @@ public final class MongoFailures {
       return "the role `readAnyDatabase` for `databases: all`. Without that role, use one pipeline for each database";
     }
     String reader = "the role `read` on database " + database;
+    if (MongoRefusals.DUMMY_COLLECTION.equals(it.collection())) {
+      // Only the change stream needs this read, and no privilege on one collection would suffice.
+      return reader + ", or --scan if it may read only some collections";
+    }
     String on = it.collection() == null ? database : database + "." + it.collection();
     return switch (it.command()) {
       case "find", "count" -> "the action `find` on %s, or %s".formatted(on, reader);

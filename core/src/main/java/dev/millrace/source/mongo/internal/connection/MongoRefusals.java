@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Applies the rule of {@link Refusal} to MongoDB, and to the servers that speak its protocol. */
 public final class MongoRefusals {
+  /** A dummy collection for reads in which only the read concern matters. It need not exist. */
+  public static final String DUMMY_COLLECTION = "millrace_now";
+
   private static final Set<Integer> UNSUPPORTED =
       Set.of(
           59, // CommandNotFound

@@ -24,9 +24,24 @@ public sealed interface DocumentReads permits PrimaryReads, SecondaryReads, Pref
     return new PrimaryReads(client);
   }
 
-  /** For snapshots, samples and comparisons. */
+  /** For snapshots and comparisons. */
   static DocumentReads ofSnapshots(MongoClient client, MongoSourceOptions options) {
     return of(client, options.secondaries(), options.uri(), /* allowsShards= */ true);
+  }
+
+  /**
+   * For samples and checks, which are small and must not wait. An optional secondary serves them
+   * only if it is current: an old sample would give a table the wrong columns.
+   */
+  static DocumentReads ofSamples(MongoClient client, MongoSourceOptions options) {
+    Secondaries secondaries = options.secondaries();
+    return secondaries.isOptional()
+        ? new PreferredReads(
+            client,
+            new SecondaryMembers(secondaries, options.uri()),
+            options.uri(),
+            PreferredReads.Use.SAMPLES)
+        : ofSnapshots(client, options);
   }
 
   /**
@@ -45,7 +60,11 @@ public sealed interface DocumentReads permits PrimaryReads, SecondaryReads, Pref
     }
     SecondaryMembers members = new SecondaryMembers(secondaries, uri);
     return secondaries.isOptional()
-        ? new PreferredReads(client, members, uri, allowsShards)
+        ? new PreferredReads(
+            client,
+            members,
+            uri,
+            allowsShards ? PreferredReads.Use.SNAPSHOTS : PreferredReads.Use.CURSORS)
         : new SecondaryReads(client, members, false);
   }
 

@@ -26,17 +26,24 @@ final class PreferredReads implements DocumentReads {
   private final String uri;
   private final UsableSecondary usable;
   private final DocumentReads primary;
-  private final DocumentReads secondary;
+  private final SecondaryReads secondary;
+  private final Use use;
 
   /** Null before the first read. */
   private volatile @Nullable DocumentReads chosen;
 
-  /**
-   * @param allowsShards see {@link UsableSecondary}
-   */
-  PreferredReads(MongoClient client, SecondaryMembers members, String uri, boolean allowsShards) {
+  enum Use {
+    SNAPSHOTS,
+    /** Leaves out the secondaries of shards: see {@link UsableSecondary}. */
+    CURSORS,
+    /** Leaves out a secondary that is behind. */
+    SAMPLES
+  }
+
+  PreferredReads(MongoClient client, SecondaryMembers members, String uri, Use use) {
+    this.use = use;
     this.uri = uri;
-    this.usable = new UsableSecondary(client, members, allowsShards);
+    this.usable = new UsableSecondary(client, members, use != Use.CURSORS);
     this.primary = new PrimaryReads(client);
     this.secondary = new SecondaryReads(client, members, false);
   }
@@ -44,7 +51,12 @@ final class PreferredReads implements DocumentReads {
   private synchronized DocumentReads choose(String database) {
     DocumentReads known = chosen;
     if (known == null) {
-      known = usable.obstacle(database).map(this::fallBack).orElse(secondary);
+      known =
+          usable
+              .obstacle(database)
+              .map(this::fallBack)
+              .orElseGet(
+                  () -> use != Use.SAMPLES || secondary.isCurrent(database) ? secondary : primary);
       chosen = known;
     }
     return known;

@@ -6,6 +6,7 @@ import dev.millrace.source.CopySource.Chunk;
 import dev.millrace.source.CopySource.Span;
 import dev.millrace.source.CopySource.Wanted;
 import dev.millrace.source.Subset;
+import dev.millrace.source.mongo.internal.connection.MongoRefusals;
 import java.util.List;
 import java.util.UUID;
 import org.bson.BsonArray;
@@ -22,8 +23,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds the MongoDB commands that list, measure and read collections. */
 public final class ReadCommands {
-  /** A dummy collection for reads in which only the read concern matters. It need not exist. */
-  private static final String DUMMY_COLLECTION = "millrace_now";
 
   private static final BsonString ID = new BsonString("$_id");
   private static final BsonDocument BY_ID = new BsonDocument("_id", new BsonInt32(1));
@@ -53,7 +52,7 @@ public final class ReadCommands {
   }
 
   private static BsonDocument dummyRead(BsonDocument concern, long maxMillis) {
-    return new BsonDocument("find", new BsonString(DUMMY_COLLECTION))
+    return new BsonDocument("find", new BsonString(MongoRefusals.DUMMY_COLLECTION))
         .append("filter", new BsonDocument("_id", new BsonInt32(0)))
         .append("limit", new BsonInt32(1))
         .append("readConcern", concern)

@@ -52,6 +52,8 @@ final class SecondaryReads implements DocumentReads {
   private static final long ALL_WAITS_MILLIS =
       TimeUnit.SECONDS.toMillis(SecondaryMembers.MAX_SECONDS_BEHIND + 10);
 
+  private static final long CURRENT_WITHIN_MILLIS = 1_000;
+
   private static final long WARN_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final String AFTER = "afterClusterTime";
   private static final String AT = "atClusterTime";
@@ -234,6 +236,17 @@ final class SecondaryReads implements DocumentReads {
         MongoFailures.throwIfWorthRetrying(e);
         return;
       }
+    }
+  }
+
+  /** Whether the secondary has the primary's present state, after a very short wait. */
+  boolean isCurrent(String database) {
+    long present = ServerFacts.newest(client).getValue();
+    try {
+      send(database, null, ReadCommands.awaitMajority(present, CURRENT_WITHIN_MILLIS));
+      return true;
+    } catch (MongoExecutionTimeoutException | MongoCommandException e) {
+      return false;
     }
   }
 

@@ -46,7 +46,7 @@ public final class DocumentSample {
       MongoClient client, MongoSourceOptions source, Namespace namespace) {
     DocumentSample sample =
         new DocumentSample(
-            DocumentReads.ofSnapshots(client, source)
+            DocumentReads.ofSamples(client, source)
                 .database(namespace.database())
                 .getCollection(namespace.collection(), RawBsonDocument.class));
     Subset subset = source.subset().of(namespace);

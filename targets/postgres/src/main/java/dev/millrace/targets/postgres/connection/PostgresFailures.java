@@ -177,6 +177,17 @@ public final class PostgresFailures {
         e);
   }
 
+  /**
+   * Leaves out the server's answer if a function has raised the error. Errors of a login are shown
+   * without the HTTP token, and a trigger can use their states to quote a row.
+   */
+  private static String unlessRaised(String answer, SQLException e) {
+    ServerErrorMessage message = serverMessage(e);
+    return message != null && message.getWhere() != null
+        ? " (in a function or trigger; see PostgreSQL's log)"
+        : answer;
+  }
+
   public static MillraceException of(SQLException e, String doing, String name) {
     String failed = "%s %s failed: ".formatted(doing, name);
     String answer = " (%s)".formatted(reason(e));
@@ -216,14 +227,16 @@ public final class PostgresFailures {
       case "28P01", "28000" ->
           Failure.fatal(
               "MR-POSTGRES-LOGIN",
-              failed + "the server rejected the user name or the password" + answer,
+              failed
+                  + "the server rejected the user name or the password"
+                  + unlessRaised(answer, e),
               e);
       case "3D000" ->
           Failure.fatal(
               "MR-POSTGRES-DATABASE",
               failed
                   + "the database does not exist"
-                  + answer
+                  + unlessRaised(answer, e)
                   + ". Correct its name in the URL, or create it with CREATE DATABASE",
               e);
       case HIDDEN_ROWS -> Failure.transientFailure("MR-POSTGRES-PRIVILEGE", failed + reason(e), e);

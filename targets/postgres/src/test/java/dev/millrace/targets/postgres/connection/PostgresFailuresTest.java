@@ -26,6 +26,14 @@ class PostgresFailuresTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"28000", "3D000"})
+  void anErrorOfTheLoginQuotesNoTrigger(String state) {
+    assertThat(of(said(state, "row secret", "")).message())
+        .contains("trigger")
+        .doesNotContain("secret");
+  }
+
+  @ParameterizedTest
   @CsvSource({
     "28P01, MR-POSTGRES-LOGIN",
     "28000, MR-POSTGRES-LOGIN",
