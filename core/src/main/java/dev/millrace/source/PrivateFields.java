@@ -155,6 +155,11 @@ public record PrivateFields(List<Field> fields, String hashKey, List<String> asW
     return fields.stream().anyMatch(it -> !it.collections().equals("*"));
   }
 
+  /** Whether the user has confirmed this name of a field or a collection in a rule. */
+  public boolean isMeantAsWritten(String name) {
+    return asWritten.contains(name) || asWritten.contains(name + "." + EVERY);
+  }
+
   public boolean isNone() {
     return fields.isEmpty();
   }

@@ -67,7 +67,10 @@ final class UnusedRules {
     this.reads = DocumentReads.ofSamples(client, options);
     this.scope = options.scope();
     this.subset = options.subset();
-    this.fields = options.privateFields().fields();
+    this.fields =
+        options.privateFields().fields().stream()
+            .filter(it -> !options.privateFields().isMeantAsWritten(it.collections()))
+            .toList();
   }
 
   List<Finding> ofPrivateCollections() {

@@ -111,6 +111,12 @@ class MisspeltFieldsTest {
   }
 
   @Test
+  void aNameThatIsMeantAsWrittenCausesNoWarning() {
+    List<Field> rules = List.of(new Field("*", "Email", Treatment.MASK));
+    assertThat(findings(shop().without(new PrivateFields(rules, "", List.of("Email"))))).isEmpty();
+  }
+
+  @Test
   void warnsOfAPrivateFieldThatNoDocumentHas() {
     assertThat(findings(masking("*", "Email")))
         .singleElement()

@@ -50,7 +50,7 @@ class FilterCorrectionTest extends CopyFixture {
   void aStartReportsAMisspeltProjectionOnce(String scan) throws IOException {
     assertThat(
             logOfRun(
-                "projection: {Name: 0}, scan: " + scan,
+                "projection: {name: 1, Name: 1}, scan: " + scan,
                 "MR-FIELD-UNKNOWN",
                 List.of("Ada", "Linus")))
         .singleElement()

@@ -127,11 +127,12 @@ class CheckCommandTest {
             "views: [people], private: {collections: {users: {mask: [emial]}, people: {exclude: [code]}}}",
             "{people: {types: {title: text}, rename: {titel: t}}}");
     assertThat(suggestions(out)).containsExactly("email?", "title?");
+    assertThat(out).contains("MR-PRIVATE-HELD", "write email instead of emial");
   }
 
   private static Stream<String> suggestions(String out) {
     return out.lines()
-        .filter(it -> it.contains("names the field"))
+        .filter(it -> it.contains("names the field") && !it.contains("MR-PRIVATE-HELD"))
         .map(it -> it.replaceFirst(".*did you mean ", ""));
   }
 

@@ -27,6 +27,11 @@ public record NamedField(
       this.risk = risk;
     }
 
+    /** Whether the setting keeps the field's values from the target. */
+    public boolean hides() {
+      return this == PRIVATE || this == EXCLUDED;
+    }
+
     /** What happens to the user's data if the name is wrong. */
     public String risk() {
       return risk;

@@ -116,8 +116,7 @@ public final class UnknownFields {
           case FOUND -> false;
           case ABSENT -> true;
           // The field may be rare, but a false alarm costs less than a revealed value.
-          case INCOMPLETE ->
-              meant.isPresent() || field.use() == Use.PRIVATE || field.use() == Use.EXCLUDED;
+          case INCOMPLETE -> meant.isPresent() || field.use().hides();
         };
     return warns ? Optional.of(warning(field, misses, meant)) : Optional.empty();
   }

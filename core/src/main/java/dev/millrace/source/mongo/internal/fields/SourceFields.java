@@ -20,7 +20,9 @@ import org.bson.BsonValue;
 public final class SourceFields {
   private SourceFields() {}
 
-  /** Returns the source's fields, and these of the target. */
+  /**
+   * Returns the source's fields, except those that the user has confirmed, and these of the target.
+   */
   public static List<NamedField> with(List<NamedField> ofTarget, MongoSourceOptions options) {
     List<NamedField> fields = new ArrayList<>(ofTarget);
     for (PrivateFields.Field rule : options.privateFields().fields()) {
@@ -39,6 +41,8 @@ public final class SourceFields {
     for (Part part : parts(options.subset(), "source.filter", Subset::filter)) {
       inQuery("", part.value()).distinct().forEach(it -> fields.add(part.field(it, Use.FILTER)));
     }
+    fields.removeIf(it ->
+        it.use().hides() && options.privateFields().isMeantAsWritten(String.join(".", it.path())));
     return fields;
   }
 

@@ -4,7 +4,6 @@ import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.PrivateFields;
 import dev.millrace.source.Subset;
-import dev.millrace.source.internal.fields.NamedField.Use;
 import dev.millrace.source.mongo.MongoSourceOptions;
 import dev.millrace.source.mongo.Scope;
 import dev.millrace.source.mongo.internal.fields.SourceFields;
@@ -39,7 +38,7 @@ final class HidingRules {
     subset = options.subset();
     fieldRules =
         SourceFields.with(List.of(), options).stream()
-            .filter(it -> it.use() == Use.PRIVATE || it.use() == Use.EXCLUDED)
+            .filter(it -> it.use().hides())
             .map(FieldRule::new)
             .toList();
     privateFields
@@ -55,7 +54,10 @@ final class HidingRules {
   private void addCollectionRule(String setting, String written, List<String> path) {
     // The configuration repeats a name that begins with the database, without that database.
     boolean isRepeated = !scope.isDeployment() && written.startsWith(scope.database() + ".");
-    if (!written.equals("*") && !isRepeated) {
+    boolean isConfirmed =
+        privateFields.isMeantAsWritten(written)
+            || privateFields.isMeantAsWritten(scope.database() + "." + written);
+    if (!written.equals("*") && !isRepeated && !isConfirmed) {
       collectionRules.add(
           new Doubt.MisspeltCollection(new CollectionRule(setting, written), withoutEvery(path)));
     }
@@ -88,7 +90,7 @@ final class HidingRules {
         .filter(it -> it.field().appliesTo().test(collection))
         .forEach(it -> doubts.add(new Doubt.MisspeltField(it)));
     collectionRules.stream().filter(it -> mayMean(it.misspelt(), collection)).forEach(doubts::add);
-    doubts.removeIf(it -> it.rule().filter(this::isMeantAsWritten).isPresent());
+
     formerNames.stream().sorted().forEach(it -> doubts.addAll(lostByRename(it, collection)));
     if (!isAccepted(collection)) {
       cancelledIn(collection).forEach(it -> doubts.add(new Doubt.CancelledProjection(it)));
@@ -106,11 +108,6 @@ final class HidingRules {
     return rule.setting().equals(EXCLUDE)
         ? !scope.patterns().contains(name) && Spelling.matchesInAnyCase(rule.written(), name)
         : Spelling.resemblesCollection(rule.written(), name);
-  }
-
-  private boolean isMeantAsWritten(Doubt.Rule rule) {
-    return Stream.of(rule.written(), rule.written() + ".*", scope.database() + "." + rule.written())
-        .anyMatch(privateFields.asWritten()::contains);
   }
 
   private boolean isAccepted(Namespace collection) {
