@@ -302,6 +302,19 @@ class CutoverTest {
   }
 
   @Test
+  void namesACollectionThatIsHeldBackInsteadOfWaitingForIt() {
+    move.inSource("{insert: 'users', documents: [{_id: 1, email: 'secret@x'}]}");
+    move.configure("private: {mask: [Email]},", ALL);
+    move.run().awaitSaid("MR-PRIVATE-HELD");
+
+    Ran ran = move.cutover();
+
+    assertThat(ran.err()).contains("MR-CUTOVER-INCOMPLETE", "write email instead of Email");
+    assertThat(ran.code()).isNotZero();
+    assertThat(documents(move.target, "users")).isEmpty();
+  }
+
+  @Test
   void keepsPrivateValuesOutOfDefinitionsAndTimeSeries() {
     move.inSource(
         "{create: 'users', validator: {email: {$ne: 'secret@x'}}}",
