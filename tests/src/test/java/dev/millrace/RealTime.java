@@ -49,6 +49,7 @@ final class RealTime {
   static final List<String> CLOCK_READERS =
       List.of(
           // Passes the system's clock, or its time, to code that takes it as an argument.
+          "cli.run.HealthProbes",
           "engine.internal.pipeline.MetricsRecorder",
           "http.AuditMetrics",
           "http.AuditRoutes",

@@ -4,6 +4,9 @@ package dev.millrace.codes;
 public enum Reaction {
   CONTINUES("continues", "The pipeline continues."),
   RETRIES("retries", "Millrace tries again by itself, with growing pauses."),
+  AWAITS_PERSON(
+      "retries, and needs you",
+      "Millrace tries again by itself, with growing pauses, but only a person can remove the cause."),
   SNAPSHOTS(
       "takes a new snapshot",
       "Millrace takes a new snapshot by itself. With `snapshot: never` the pipeline stops."),
@@ -12,7 +15,7 @@ public enum Reaction {
       "With `on_history_lost: resnapshot` Millrace takes a new snapshot. With `fail` the pipeline stops."),
   REJECTS(
       "dead letter",
-      "The document becomes a dead letter, and the pipeline continues. With `on_misfit: stop` it stops."),
+      "The document becomes a dead letter, and the pipeline continues. After the remedy, `millrace deadletters replay --all` sends it again. With `on_misfit: stop`, the pipeline stops instead, until `millrace restart`."),
   STOPS(
       "stops",
       "The pipeline stops, and its state is `failed` until a person has acted. Other pipelines continue."),
@@ -37,5 +40,10 @@ public enum Reaction {
 
   public String sentence() {
     return sentence;
+  }
+
+  /** Whether a retry can succeed only after a person has acted. */
+  public boolean needsPerson() {
+    return this == AWAITS_PERSON || this == STOPS_AT_FIRST_START;
   }
 }

@@ -9,6 +9,7 @@ import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.time.ActivityClock;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -88,6 +89,12 @@ public final class PipelineMetrics {
   @Internal
   public Optional<Outage> outage() {
     return recorder.outage();
+  }
+
+  /** When the target last stored a change; {@code Instant.EPOCH} if it has stored none. */
+  @Internal
+  public Instant lastDelivery() {
+    return recorder.lastDelivery();
   }
 
   /** Where the pipeline spends its time. */

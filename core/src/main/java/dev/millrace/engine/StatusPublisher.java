@@ -8,6 +8,7 @@ import dev.millrace.engine.internal.pipeline.SupervisorState.Resting;
 import dev.millrace.engine.internal.pipeline.SupervisorStatus;
 import dev.millrace.internal.log.CodedLog;
 import dev.millrace.model.Failure;
+import dev.millrace.sink.Sink;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -80,8 +81,11 @@ final class StatusPublisher {
     publish(status.withRun(run));
   }
 
-  void endRun(CopyView finalView) {
-    status = status.afterRun(finalView);
+  void endRun(Pipeline run, boolean keepsView) {
+    Sink sink = run.opened().sink();
+    LastRun ended =
+        new LastRun(run.opened().term(), run.copy(), sink.deadLetters(), sink.missingValues());
+    status = status.afterRun(keepsView ? ended.copy() : CopyView.NONE, ended);
   }
 
   private void publish(SupervisorStatus changed) {
@@ -109,8 +113,7 @@ final class StatusPublisher {
 
   private void log(SupervisorState state) {
     switch (state) {
-      case Resting any ->
-          LOG.info("pipeline {}: stopped on request, until you run `millrace start`", pipeline);
+      case Resting any -> LOG.info("pipeline {}: stopped on request", pipeline);
       case Active(PipelineState.Stopped s) ->
           CodedLog.error(
               LOG,

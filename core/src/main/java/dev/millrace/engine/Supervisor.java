@@ -13,6 +13,7 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Position;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.internal.TimedSink;
 import dev.millrace.source.internal.views.ViewState;
@@ -223,6 +224,21 @@ public final class Supervisor implements AutoCloseable {
    */
   public CopyView copy() {
     return loop.status.get().copy();
+  }
+
+  /** What the last run knew when it ended; empty if none has ended in this leadership. */
+  @Internal
+  public Optional<LastRun> lastRun() {
+    return loop.status.get().lastRun();
+  }
+
+  /**
+   * Reports the resume position that the store has now; empty if it has none. During a stop on
+   * request, commands can move or delete it, and the warnings about the oplog must follow them.
+   */
+  @Internal
+  public void foundInStore(Optional<Position> position) {
+    metrics.recorder.storedDuringStop(position.orElse(null));
   }
 
   /**

@@ -376,7 +376,7 @@ final class SupervisorLoop {
         }
       } finally {
         pipeline.close();
-        status.endRun(requests.isClosed() ? CopyView.NONE : pipeline.copy());
+        status.endRun(pipeline, !requests.isClosed());
       }
     }
   }

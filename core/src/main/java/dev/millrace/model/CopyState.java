@@ -97,6 +97,13 @@ public record CopyState(
       paused = Collections.unmodifiableNavigableSet(new TreeSet<>(paused));
     }
 
+    public boolean pauses(Namespace name) {
+      return !paused.isEmpty()
+          && (paused.contains("*")
+              || paused.contains(name.collection())
+              || paused.contains(name.toString()));
+    }
+
     public boolean isEmpty() {
       return added.isEmpty() && removed.isEmpty() && paused.isEmpty();
     }

@@ -165,6 +165,25 @@ public final class MissingValues {
     byField.forEach((field, count) -> add(namespace, field, count));
   }
 
+  /**
+   * Raises the count of each field to what another count has found. Both can include the same
+   * values, so their sum would be too high.
+   */
+  public synchronized void raiseTo(Namespace namespace, Map<String, Long> other) {
+    Map<String, Long> own = of(namespace);
+    Map<String, Long> covered = byField(own);
+    other.forEach((field, count) -> {
+      String name = shown(field);
+      long known = Math.min(count, covered.getOrDefault(name, 0L));
+      covered.merge(name, -known, Long::sum);
+      // The own count knows why the values are missing.
+      add(
+          namespace,
+          own.keySet().stream().filter(it -> unmarked(it).equals(name)).findFirst().orElse(field),
+          count - known);
+    });
+  }
+
   /** Replaces the counts of a collection, for a target that has counted its rows. */
   public synchronized void set(Namespace namespace, Map<String, Long> byField) {
     forget(namespace);

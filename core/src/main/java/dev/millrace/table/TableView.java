@@ -102,6 +102,15 @@ public interface TableView extends AutoCloseable {
     return counts;
   }
 
+  /**
+   * As {@link #countMissingValues(Set)}, but cheap enough for each start. It leaves out the large
+   * tables that it would have to read whole; by default, all.
+   */
+  default Map<Namespace, Map<String, Long>> countMissingValuesQuickly(
+      Predicate<Namespace> collections) {
+    return Map.of();
+  }
+
   /** Returns the {@link UnexpectedNames#lines} for these collections. Reads no rows. */
   default List<String> unexpectedNames(Predicate<Namespace> collections) {
     return List.of();

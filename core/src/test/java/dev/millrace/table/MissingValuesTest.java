@@ -20,6 +20,16 @@ class MissingValuesTest {
   }
 
   @Test
+  void raisesACountWithoutCountingAValueTwiceOrForgettingItsCause() {
+    String total = MissingValues.ofRightType("total");
+    missing.addAll(ORDERS, Map.of(total, 2L, "zip", 5L));
+
+    missing.raiseTo(ORDERS, Map.of("total", 3L, "zip", 1L, "age", 4L));
+
+    assertThat(missing.of(ORDERS)).isEqualTo(Map.of(total, 3L, "zip", 5L, "age", 4L));
+  }
+
+  @Test
   void limitsTheNamesAndLosesNoValue() {
     for (int i = 0; i < 10_000; i++) {
       missing.add(new Namespace("shop", "c" + i / 100), "field" + i, 1);

@@ -33,6 +33,11 @@ public sealed interface ApiRequest {
 
   record Start(@JsonInclude(NON_DEFAULT) boolean overwrite) implements ApiRequest {}
 
+  /**
+   * @param result as {@code VerifyRecordJson} writes it
+   */
+  record Verified(String result) implements ApiRequest {}
+
   record Renew(String collection, List<String> ids) implements ApiRequest {}
 
   record DeadLetters(

@@ -107,6 +107,11 @@ public final class RunningInstance {
     return patient(address(http, host, http.port()), http);
   }
 
+  /** As {@link #of}, but as impatient as {@link #quick(String, HttpConfig)}. */
+  public static RunningInstance quick(HttpConfig http) {
+    return quick(of(http).address, http);
+  }
+
   /** The address of an instance with this configuration, at this host and port. */
   public static String address(HttpConfig http, String host, int port) {
     String scheme = http.tls().isPresent() ? HTTPS : "";
@@ -199,6 +204,12 @@ public final class RunningInstance {
    */
   public Optional<JsonNode> pipelines(Optional<Secret> token) {
     return id().flatMap(any -> get(PIPELINES, JsonNode.class, tokenToRead(token)))
+        .filter(JsonNode::isArray);
+  }
+
+  /** As {@link #pipelines}, after the instance has read again what is stored about them. */
+  public Optional<JsonNode> pipelinesWithRecords(Optional<Secret> token) {
+    return id().flatMap(any -> get(PIPELINES + "?records=read", JsonNode.class, tokenToRead(token)))
         .filter(JsonNode::isArray);
   }
 

@@ -8,10 +8,13 @@ import dev.millrace.engine.CopyRequest.Pause;
 import dev.millrace.engine.CopyRequest.Resume;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import dev.millrace.verify.record.VerifyRecord;
+import dev.millrace.verify.record.VerifyRecordJson;
 import io.javalin.http.Context;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -19,6 +22,7 @@ import java.util.function.Supplier;
 /** The routes that change a pipeline. A waiting request blocks no thread. */
 record ChangeRoutes(ControlOptions control, SlowRequests requests) {
   private static final String COLLECTIONS = "collections";
+  private static final long STORED_WITHIN_SECONDS = 3;
 
   void addTo(PipelineRoutes routes) {
     routes.all().before(this::guard);
@@ -29,6 +33,7 @@ record ChangeRoutes(ControlOptions control, SlowRequests requests) {
     routes.post("resume", submit(PauseOrResume.class, (body, it) -> new Resume(collections(body))));
     routes.post("renew", submit(ApiRequest.Renew.class, (body, it) -> renew(body)));
     routes.post("verify", (c, it) -> answer(c, () -> verify(it)));
+    routes.post("verified", (c, it) -> answer(c, () -> verified(c, it)));
     Reload reload = control.reload();
     routes.post("restart", (c, it) -> answer(c, () -> reload.restart(it.name())));
     routes.post("stop", (c, it) -> answer(c, () -> reload.stop(it.name())));
@@ -57,6 +62,21 @@ record ChangeRoutes(ControlOptions control, SlowRequests requests) {
   private CompletableFuture<String> verify(PipelineHandle pipeline) {
     control.verifications().start(pipeline.config());
     return CompletableFuture.completedFuture("comparison started");
+  }
+
+  private static CompletableFuture<String> verified(Context context, PipelineHandle pipeline) {
+    VerifyRecord result =
+        new RequestBody(context, pipeline, ApiRequest.Verified.class)
+            .text("result")
+            .flatMap(VerifyRecordJson::read)
+            .orElseThrow(() ->
+                RequestBody.badRequest("result: expected the text that `millrace verify` sends"));
+    // The verdict has it at once. The command need not wait for the recheck of the rows.
+    return pipeline
+        .verified(result)
+        .copy()
+        .completeOnTimeout(null, STORED_WITHIN_SECONDS, TimeUnit.SECONDS)
+        .thenApply(any -> "the verdict includes this result");
   }
 
   private static CopyRequest addOrRemove(RequestBody body, PipelineHandle pipeline) {

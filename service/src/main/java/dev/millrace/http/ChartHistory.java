@@ -123,7 +123,7 @@ final class ChartHistory implements AutoCloseable {
               new Sample(
                   one.metrics().events(),
                   one.metrics().lagSeconds(),
-                  one.ifRunning(one::deadLetters),
+                  one.knownDeadLetters(),
                   memory));
     }
   }

@@ -12,11 +12,14 @@ import io.javalin.config.JavalinConfig;
 import io.javalin.http.Context;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.server.ConnectionFactory;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
@@ -31,6 +34,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ControlServer implements AutoCloseable {
   private static final int UNAVAILABLE = 503;
+
+  /** A server that hangs must not hold up the answer, which reports just that. */
+  private static final Duration READ_WITHIN = Duration.ofSeconds(3);
+
+  private static final Duration FIRST_READ_WITHIN = Duration.ofMillis(500);
 
   private final Listener listener;
   private final Instance instance;
@@ -144,13 +152,32 @@ public final class ControlServer implements AutoCloseable {
 
   /**
    * Lists the pipelines. The query {@code collections=none} omits their collections, of which there
-   * may be thousands.
+   * may be thousands. With {@code records=read}, it first reads what is stored about them.
    */
   private void pipelines(Context context) {
+    readRecords("read".equals(context.queryParam("records")));
     boolean all = !"none".equals(context.queryParam("collections"));
     Disclosure shown = Disclosure.of(context);
     Json.answer(
         context, pipelines.stream().map(it -> Views.pipeline(it, all, instance, shown)).toList());
+  }
+
+  /**
+   * Waits for the readings that a person has asked for, and for the first one of a run. Any other
+   * counts from the next request on.
+   */
+  private void readRecords(boolean isForced) {
+    List<CompletableFuture<Void>> awaited = new ArrayList<>();
+    for (PipelineHandle one : pipelines) {
+      CompletableFuture<Void> reading = one.readRecords(isForced);
+      if (isForced || one.awaitsRecords()) {
+        awaited.add(reading);
+      }
+    }
+    CompletableFuture.allOf(awaited.toArray(CompletableFuture<?>[]::new))
+        .completeOnTimeout(
+            null, (isForced ? READ_WITHIN : FIRST_READ_WITHIN).toMillis(), TimeUnit.MILLISECONDS)
+        .join();
   }
 
   private void configuration(Context context) {
@@ -196,6 +223,7 @@ public final class ControlServer implements AutoCloseable {
   }
 
   private void metrics(Context context) {
+    readRecords(false);
     context.contentType("text/plain; version=0.0.4; charset=utf-8").result(currentMetrics().text());
   }
 

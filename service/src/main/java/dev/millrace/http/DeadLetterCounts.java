@@ -1,7 +1,6 @@
 package dev.millrace.http;
 
 import dev.millrace.deadletters.DeadLetterStore;
-import dev.millrace.engine.PipelineState;
 import dev.millrace.model.Namespace;
 import java.time.Duration;
 import java.util.Map;
@@ -69,12 +68,12 @@ final class DeadLetterCounts {
     this.timeout = timeout;
   }
 
-  /** Returns the counts; empty if the pipeline is not running or its target does not answer. */
+  /** Returns the counts; empty if they are unknown, or the target does not answer. */
   synchronized CompletableFuture<Optional<Map<Namespace, Long>>> of(PipelineHandle pipeline) {
     long total = pipeline.deadLetters();
     if (total == 0) {
       attempts.remove(pipeline);
-      boolean isKnown = pipeline.state() instanceof PipelineState.Running;
+      boolean isKnown = pipeline.knownDeadLetters() == 0;
       return CompletableFuture.completedFuture(isKnown ? Optional.of(Map.of()) : Optional.empty());
     }
     Attempt attempt = attempts.get(pipeline);

@@ -9,6 +9,7 @@ import dev.millrace.deadletters.DeadLetterId;
 import dev.millrace.deadletters.DeadLetterReplay;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.engine.CopyRequest;
+import dev.millrace.engine.PipelineState;
 import io.javalin.http.Context;
 import java.util.List;
 import java.util.Optional;
@@ -137,13 +138,18 @@ final class DeadLetterRoutes implements AutoCloseable {
   private CompletableFuture<Object> discard(Context context, PipelineHandle pipeline) {
     DeadLetterRequest request = request(context, pipeline);
     return withStore(
-        pipeline,
-        store -> {
-          List<DeadLetter> deadLetters =
-              store.page(request.filter(), request.after(), request.limit());
-          return new DeadLetterInfo.Discarded(
-              store.discard(deadLetters), next(deadLetters, request));
-        });
+            pipeline,
+            store -> {
+              List<DeadLetter> deadLetters =
+                  store.page(request.filter(), request.after(), request.limit());
+              return new DeadLetterInfo.Discarded(
+                  store.discard(deadLetters), next(deadLetters, request));
+            })
+        // A pipeline that does not run has no sink that would count them again.
+        .thenCompose(answer ->
+            pipeline
+                .readRecords(!(pipeline.state() instanceof PipelineState.Running))
+                .thenApply(any -> answer));
   }
 
   private static DeadLetterRequest request(Context context, PipelineHandle pipeline) {

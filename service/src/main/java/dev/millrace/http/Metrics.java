@@ -95,7 +95,7 @@ final class Metrics implements AutoCloseable {
         pipeline,
         "dead.letters",
         "Dead letters: documents that the target rejected",
-        s -> orNaN(s.ifRunning(s::deadLetters)));
+        s -> orNaN(s.knownDeadLetters()));
     gauge(
         registry,
         pipeline,

@@ -7,23 +7,23 @@ import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelineMetrics;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
+import dev.millrace.health.FailedProbes.FailedProbe;
 import dev.millrace.internal.RequestedStop;
 import dev.millrace.internal.time.Activity;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Position;
 import dev.millrace.source.internal.views.ViewState;
-import dev.millrace.table.MissingValues;
-import dev.millrace.verify.audit.Audit;
 import dev.millrace.verify.audit.AuditView;
+import dev.millrace.verify.record.VerifyRecord;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 /** The HTTP server's access to a pipeline: its state, and requests to it. Thread-safe. */
 public interface PipelineHandle {
@@ -72,8 +72,57 @@ public interface PipelineHandle {
     return metrics().activities().recentShares();
   }
 
-  /** The number of documents that the target has rejected. */
+  /** The number of documents that the target has rejected; 0 if unknown. */
   long deadLetters();
+
+  /** As {@link #deadLetters}, but -1 if unknown. */
+  default long knownDeadLetters() {
+    return deadLetters() > 0 ? deadLetters() : ifRunning(this::deadLetters);
+  }
+
+  /** The position in the checkpoint store; empty if there is none, or it is unknown. */
+  default Optional<Position> savedPosition() {
+    return Optional.ofNullable(metrics().savedPosition());
+  }
+
+  /** Whether the pipeline does not run, and is known to have no stored position. */
+  default boolean hasNoPosition() {
+    return false;
+  }
+
+  /** A server of the pipeline that has failed its last health check. */
+  default Optional<FailedProbe> failedProbe() {
+    return Optional.empty();
+  }
+
+  /** When the target last stored a change or a snapshot's document; long ago if it has not. */
+  default Instant lastDelivery() {
+    return metrics().lastDelivery();
+  }
+
+  /** What {@code verify} has found, as far as it is still true. */
+  default VerifyRecord verified() {
+    return VerifyRecord.NONE;
+  }
+
+  /** Adds the result of a comparison. Completes when it is stored, or that has failed. */
+  default CompletableFuture<Void> verified(VerifyRecord result) {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  /** Whether the pipeline runs, but what earlier runs have stored is not read yet. */
+  default boolean awaitsRecords() {
+    return false;
+  }
+
+  /**
+   * Reads the stored records again, and completes when this handle shows them.
+   *
+   * @param isForced false to read only if Millrace has a reason to think that they have changed
+   */
+  default CompletableFuture<Void> readRecords(boolean isForced) {
+    return CompletableFuture.completedFuture(null);
+  }
 
   /** The number of values that did not fit their field's column. */
   default long mismatches() {
@@ -141,114 +190,5 @@ public interface PipelineHandle {
 
   default String name() {
     return config().name();
-  }
-
-  /** Returns the handle of a pipeline without an audit. */
-  static PipelineHandle of(
-      Supplier<PipelineConfig> config,
-      Supervisor supervisor,
-      Supplier<DeadLetterStore> deadLetters) {
-    return of(config, supervisor, deadLetters, Optional.empty());
-  }
-
-  /** Returns the handle of a pipeline that may have an audit. */
-  static PipelineHandle of(
-      Supplier<PipelineConfig> config,
-      Supervisor supervisor,
-      Supplier<DeadLetterStore> deadLetters,
-      Optional<Audit> audit) {
-    return new PipelineHandle() {
-      @Override
-      public Optional<AuditView> audit() {
-        return audit.map(Audit::view);
-      }
-
-      @Override
-      public PipelineConfig config() {
-        return config.get();
-      }
-
-      @Override
-      public Optional<Failure> silence() {
-        return supervisor.silence();
-      }
-
-      @Override
-      public PipelineState state() {
-        return supervisor.state();
-      }
-
-      @Override
-      public Optional<RequestedStop> requestedStop() {
-        return supervisor.stopInForce();
-      }
-
-      @Override
-      public Instant since() {
-        return supervisor.since();
-      }
-
-      @Override
-      public PipelineMetrics metrics() {
-        return supervisor.metrics();
-      }
-
-      @Override
-      public long queueBytes() {
-        return supervisor.queueBytes();
-      }
-
-      @Override
-      public long deadLetters() {
-        return supervisor.deadLetters();
-      }
-
-      @Override
-      public long mismatches() {
-        return supervisor.mismatches();
-      }
-
-      @Override
-      public List<Finding> postponedChanges() {
-        return supervisor.postponedChanges();
-      }
-
-      @Override
-      public Map<Namespace, Map<String, Long>> missingValues() {
-        MissingValues all = new MissingValues();
-        supervisor.missingValues().forEach(all::addAll);
-        for (AuditView.Collection each : audit().map(AuditView::collections).orElse(List.of())) {
-          if (each.audit().isPresent()) {
-            all.set(each.namespace(), each.missingValues());
-          }
-        }
-        return all.counts();
-      }
-
-      @Override
-      public DeadLetterStore letters() {
-        return deadLetters.get();
-      }
-
-      @Override
-      public Map<Namespace, Double> tableShares() {
-        return supervisor.tableShares();
-      }
-
-      @Override
-      public List<ViewState> views() {
-        return supervisor.views();
-      }
-
-      @Override
-      public CopyView copy() {
-        return supervisor.copy();
-      }
-
-      @Override
-      public CompletableFuture<Void> request(CopyRequest request) {
-        return supervisor.request(request);
-      }
-    };
   }
 }

@@ -7,11 +7,13 @@ import static dev.millrace.api.HealthInfo.WELL;
 import dev.millrace.api.HealthInfo;
 import dev.millrace.checkpoint.internal.age.TableAge;
 import dev.millrace.codes.Codes;
+import dev.millrace.config.LoginFiles.Server;
 import dev.millrace.config.RefusedLogins;
 import dev.millrace.config.SourceConfig;
 import dev.millrace.engine.CopyPlan;
 import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelineState;
+import dev.millrace.health.FailedProbes.FailedProbe;
 import dev.millrace.internal.Blockage;
 import dev.millrace.internal.Outage;
 import dev.millrace.internal.Reason;
@@ -25,6 +27,7 @@ import dev.millrace.verify.MissingValueReport;
 import dev.millrace.verify.audit.AuditView;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -33,6 +36,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -77,30 +81,68 @@ final class PipelineHealth {
         : Optional.of(health.verdict());
   }
 
-  /** The first rule that applies gives the main reason. */
+  /** The main reason is the first that needs a person; without one, the first that applies. */
   private HealthInfo verdict() {
-    return Stream.<Supplier<Optional<HealthInfo>>>of(
+    Optional<HealthInfo> ofState =
+        firstOf(
             this::stoppedByError,
             this::shortOplog,
             this::stoppedOnRequest,
             this::finished,
-            this::notDelivering,
+            this::notDelivering);
+    if (ofState.filter(PipelineHealth::needsPerson).isPresent()) {
+      return ofState.get();
+    }
+    Optional<HealthInfo> ofTarget =
+        firstOf(
             this::blockedCollections,
             this::leftOutCollections,
             this::differingRows,
+            this::rowsThatVerifyFound,
             this::sharedIds,
             this::deadLetters,
             this::missingValues,
-            this::failingAudit,
-            this::silence,
-            this::laggingStream,
-            this::incompleteSnapshots,
-            this::oldTables,
-            this::postponedChanges)
-        .map(Supplier::get)
-        .flatMap(Optional::stream)
-        .findFirst()
+            this::failingAudit);
+    if (ofTarget.isPresent()) {
+      return ofState.map(it -> both(ofTarget.get(), it)).orElse(ofTarget.get());
+    }
+    return ofState
+        .or(() ->
+            firstOf(
+                this::silence,
+                this::failedProbe,
+                this::laggingStream,
+                this::incompleteSnapshots,
+                this::oldTables,
+                this::postponedChanges,
+                this::unreadRecords))
         .orElse(new HealthInfo(WELL, "", ""));
+  }
+
+  @SafeVarargs
+  private static Optional<HealthInfo> firstOf(Supplier<Optional<HealthInfo>>... rules) {
+    Optional<HealthInfo> first = Optional.empty();
+    for (Supplier<Optional<HealthInfo>> rule : rules) {
+      first = first.or(rule);
+    }
+    return first;
+  }
+
+  private static boolean needsPerson(HealthInfo it) {
+    return it.verdict().equals(NEEDS_YOU);
+  }
+
+  /**
+   * Trouble in the target does not end when the pipeline stops delivering, and must not hide that.
+   */
+  private static HealthInfo both(HealthInfo ofTarget, HealthInfo ofState) {
+    return new HealthInfo(
+        NEEDS_YOU,
+        ofTarget.reason() + "; " + ofState.reason(),
+        Stream.of(ofTarget.advice(), ofState.advice())
+            .filter(it -> !it.isEmpty())
+            .map(it -> it.endsWith(".") ? it : it + ".")
+            .collect(Collectors.joining(" ")));
   }
 
   private static Optional<HealthInfo> found(String verdict, String reason, String advice) {
@@ -109,15 +151,14 @@ final class PipelineHealth {
 
   private Optional<HealthInfo> stoppedByError() {
     return state instanceof PipelineState.Stopped
-        ? found(NEEDS_YOU, shown.detail(state), state.advice())
+        ? found(NEEDS_YOU, shown.detail(state), StateAdvice.of(state))
         : Optional.empty();
   }
 
   private Optional<HealthInfo> shortOplog() {
     long left = pipeline.historyLeftSeconds();
-    boolean isStopped = pipeline.requestedStop().isPresent();
     boolean isLate = pipeline.streamLagSeconds() > LONG_LAG_SECONDS + intendedDelay();
-    if (left < 0 || left >= OplogForecast.SHORT_SECONDS || !(isStopped || isLate)) {
+    if (left < 0 || left >= OplogForecast.SHORT_SECONDS || !(isStopped() || isLate)) {
       return Optional.empty();
     }
     HealthInfo cause =
@@ -135,6 +176,12 @@ final class PipelineHealth {
 
   private HealthInfo describe(RequestedStop stop) {
     String reason = "stopped on request at " + stop.time();
+    if (pipeline.hasNoPosition()) {
+      return new HealthInfo(
+          BEHIND,
+          reason + ", and it has no resume position",
+          "To complete its removal, delete it from the configuration, and run `millrace reload`.");
+    }
     return stop.storeError()
         .map(why ->
             new HealthInfo(
@@ -161,7 +208,8 @@ final class PipelineHealth {
     String code = error.map(Failure::code).orElse("");
     Instant since = outage.map(Outage::since).orElse(pipeline.since());
     boolean needsPerson =
-        (!isRunning && RefusedLogins.isRefusal(code))
+        // A pipeline that runs again has logged in.
+        (onlyAPersonCures(code) && !(isRunning && RefusedLogins.isRefusal(code)))
             || since.plus(LONG_OUTAGE).plusSeconds(intendedDelay()).isBefore(now);
     String reason =
         isRunning
@@ -173,16 +221,16 @@ final class PipelineHealth {
         Codes.action(code).orElse(""));
   }
 
-  /**
-   * Its target gets no later changes, and it no longer reports dead letters. So it is never well.
-   */
+  private static boolean onlyAPersonCures(String code) {
+    return RefusedLogins.isRefusal(code)
+        || Codes.all().find(code).filter(it -> it.reaction().needsPerson()).isPresent();
+  }
+
+  /** Its target gets no later changes, so it is never well. */
   private Optional<HealthInfo> finished() {
     return state instanceof PipelineState.Ended
             && pipeline.config().copy().snapshot() == CopyPlan.Snapshot.ONLY
-        ? blockedCollections()
-            .or(this::sharedIds)
-            .or(() ->
-                found(BEHIND, "its only snapshot has ended, so it delivers no later changes", ""))
+        ? found(BEHIND, "its only snapshot has ended, so it delivers no later changes", "")
         : Optional.empty();
   }
 
@@ -249,7 +297,30 @@ final class PipelineHealth {
             new HealthInfo(
                 NEEDS_YOU,
                 "the audit has found rows that differ from the source",
-                "The web page lists them. Find out what wrote to the target, then run `millrace verify --repair`."));
+                "The web page lists them. " + repairAdvice()));
+  }
+
+  private String repairAdvice() {
+    return isStopped()
+        ? "Find out what wrote to the target. `millrace verify --repair` repairs them once the pipeline runs."
+        : "Find out what wrote to the target, then run `millrace verify --repair`.";
+  }
+
+  private boolean isStopped() {
+    return pipeline.requestedStop().isPresent();
+  }
+
+  private Optional<HealthInfo> rowsThatVerifyFound() {
+    Map<Namespace, Long> rows = pipeline.verified().differingRows();
+    return rows.entrySet().stream()
+        .findFirst()
+        .map(it ->
+            new HealthInfo(
+                NEEDS_YOU,
+                "verify has found a difference in %s of %s%s"
+                    .formatted(
+                        Wording.counted(it.getValue(), "row"), it.getKey(), andMore(rows.size())),
+                repairAdvice()));
   }
 
   private Optional<HealthInfo> sharedIds() {
@@ -288,14 +359,69 @@ final class PipelineHealth {
                         fields.size() == 1 ? "in" : "for example in",
                         it.field(),
                         it.collection()),
-                "The notice of each field has the remedy. To change a column, run `millrace stop` first, and `millrace start` afterwards. To accept numbers in a text column, give the field the type text in the setting `types`."));
+                missingValueAdvice()));
+  }
+
+  private String missingValueAdvice() {
+    boolean isOfVerify =
+        pipeline.verified().collections().values().stream()
+            .anyMatch(it -> !it.missingValues().isEmpty());
+    return "The notice of each field has the remedy."
+        + (isStopped()
+            ? ""
+            : " To change a column, run `millrace stop` first, and `millrace start` afterwards.")
+        + " To accept numbers in a text column, give the field the type text in the setting `types`."
+        + (isOfVerify ? " To count them again, run `millrace verify`." : "");
   }
 
   private Optional<HealthInfo> failingAudit() {
     return pipeline
         .audit()
         .filter(it -> it.state() == AuditView.State.FAILING)
-        .map(it -> new HealthInfo(NEEDS_YOU, "the audit fails: " + shown.error(it.error()), ""));
+        .map(it -> new HealthInfo(NEEDS_YOU, "the audit fails: " + shown.error(it.error()), ""))
+        .or(this::collectionsThatTheAuditCannotRead);
+  }
+
+  private Optional<HealthInfo> collectionsThatTheAuditCannotRead() {
+    List<AuditView.Collection> failed =
+        pipeline.audit().filter(it -> it.state() != AuditView.State.WAITING).stream()
+            .flatMap(it -> it.collections().stream())
+            .filter(it -> it.verdict() == AuditView.Verdict.FAILED)
+            .toList();
+    return failed.stream()
+        .findFirst()
+        .map(it ->
+            new HealthInfo(
+                NEEDS_YOU,
+                "the audit cannot compare %s%s: %s"
+                    .formatted(it.namespace(), andMore(failed.size()), shown.error(it.detail())),
+                ""));
+  }
+
+  /** Deliveries outweigh a probe, whose time limit is too short for some servers. */
+  private Optional<HealthInfo> failedProbe() {
+    Optional<FailedProbe> failed = pipeline.failedProbe();
+    if (failed.isEmpty()) {
+      return Optional.empty();
+    }
+    Instant delivered = pipeline.lastDelivery();
+    if (delivered.isAfter(failed.get().previous())) {
+      return Optional.empty();
+    }
+    Instant since = Collections.max(List.of(failed.get().since(), delivered));
+    return found(
+        since.plus(LONG_OUTAGE).isBefore(now) ? NEEDS_YOU : BEHIND,
+        "%s has not answered the health check since %s"
+            .formatted(
+                failed.get().server() == Server.SOURCE ? "MongoDB" : "the target",
+                Views.toSecond(since)),
+        "Check the server. `millrace check` shows why it does not answer.");
+  }
+
+  private Optional<HealthInfo> unreadRecords() {
+    return pipeline.awaitsRecords()
+        ? found(BEHIND, "Millrace is still reading what earlier runs have stored", "")
+        : Optional.empty();
   }
 
   private Optional<HealthInfo> silence() {

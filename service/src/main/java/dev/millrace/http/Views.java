@@ -41,7 +41,7 @@ final class Views {
     // Present if the target has not answered for too long.
     Optional<Failure> targetTimeout = pipeline.silence();
     Optional<Position> delivered = Optional.ofNullable(metrics.deliveredPosition());
-    Optional<Position> saved = Optional.ofNullable(metrics.savedPosition());
+    Optional<Position> saved = pipeline.savedPosition();
     return new PipelineInfo(
         pipeline.name(),
         pipeline.config().source().summary(),
@@ -50,7 +50,9 @@ final class Views {
         pipeline.since().toString(),
         targetTimeout.isPresent(),
         targetTimeout.map(shown::error).orElse(shown.detail(pipeline.state())),
-        targetTimeout.flatMap(it -> Codes.action(it.code())).orElse(pipeline.state().advice()),
+        targetTimeout
+            .flatMap(it -> Codes.action(it.code()))
+            .orElse(StateAdvice.of(pipeline.state())),
         metrics.events(),
         metrics.bytesIn(),
         metrics.bytesOut(),
@@ -60,7 +62,7 @@ final class Views {
         known(metrics.streamLagSeconds()),
         AgeMetrics.scanPause(pipeline), // seconds between repeated snapshots; 0 if streaming
         pipeline.queueBytes(),
-        known(pipeline.ifRunning(pipeline::deadLetters)),
+        known(pipeline.knownDeadLetters()),
         new MissingValueReport(pipeline.missingValues()).entries(),
         postponedChanges(pipeline, shown)
             .map(it -> new PipelineInfo.PostponedChange(it.code(), it.message()))

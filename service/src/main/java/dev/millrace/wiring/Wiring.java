@@ -63,8 +63,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -443,12 +441,17 @@ public final class Wiring {
 
   /** Opens the target's tables for reading, to compare them with the source. */
   public TableView tables(PipelineConfig pipeline) {
-    return MongoFailures.opened("the target", () -> pipeline.target().tables(pipeline.name()))
+    return tablesIfAny(pipeline)
         .orElseThrow(() ->
             Failure.fatal(
                 "MR-VERIFY-LOG",
                 "pipeline %s cannot be verified: its target does not show Millrace its current documents, as a log of changes"
                     .formatted(pipeline.name())));
+  }
+
+  /** As {@link #tables}; empty if the target cannot show its documents. */
+  public Optional<TableView> tablesIfAny(PipelineConfig pipeline) {
+    return MongoFailures.opened("the target", () -> pipeline.target().tables(pipeline.name()));
   }
 
   /** Opens the upgrade of the target's tables; empty if the target has no columns for fields. */
@@ -475,31 +478,5 @@ public final class Wiring {
       case SOURCE -> new MongoPing(pipeline.source().uri());
       case TARGET -> pipeline.target().probe();
     };
-  }
-
-  /**
-   * Returns a probe for each kind of server in use. It passes if all such servers answer. The
-   * targets of the stopped pipelines are not asked.
-   */
-  public Map<String, Probe> probes(Set<String> stopped) {
-    Set<Secret> deployments = new LinkedHashSet<>();
-    Map<String, List<Probe>> byKind = new LinkedHashMap<>();
-    for (PipelineConfig pipeline : config.pipelines()) {
-      if (deployments.add(pipeline.source().uri())) {
-        byKind
-            .computeIfAbsent("mongo", k -> new ArrayList<>())
-            .add(new MongoPing(pipeline.source().uri()));
-      }
-    }
-    for (PipelineConfig pipeline : config.pipelines()) {
-      if (!stopped.contains(pipeline.name())) {
-        byKind
-            .computeIfAbsent(pipeline.target().type(), k -> new ArrayList<>())
-            .add(pipeline.target().probe());
-      }
-    }
-    Map<String, Probe> probes = new LinkedHashMap<>();
-    byKind.forEach((kind, all) -> probes.put(kind, Probe.all(all)));
-    return probes;
   }
 }

@@ -137,6 +137,7 @@ paths:
       summary: State, verdict, lag, position, snapshot progress and live views of each pipeline
       parameters:
         - {name: collections, in: query, schema: {enum: [none]}, description: "leaves the list of collections out"}
+        - {name: records, in: query, schema: {enum: [read]}, description: "first reads again what is stored about the pipelines, which contacts their targets"}
       responses:
         "200": {description: JSON}
   /api/pipelines/{name}/collections:
@@ -221,6 +222,15 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/done"}
         "202": {$ref: "#/components/responses/accepted"}
+        default: {$ref: "#/components/responses/refused"}
+  /api/pipelines/{name}/verified:
+    parameters: [{$ref: "#/components/parameters/pipeline"}]
+    post:
+      summary: Takes the result of the command `verify`, for the verdict. Any release can change the form of `result`
+      security: [{token: []}]
+      requestBody: {content: {application/json: {schema: {type: object, properties: {result: {type: string}}}}}}
+      responses:
+        "200": {$ref: "#/components/responses/done"}
         default: {$ref: "#/components/responses/refused"}
   /api/pipelines/{name}/audit:
     parameters: [{$ref: "#/components/parameters/pipeline"}]

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.millrace.config.HttpConfig;
+import dev.millrace.config.PipelineConfig;
 import dev.millrace.deadletters.NoDeadLetters;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
+import dev.millrace.health.TargetFacts;
 import dev.millrace.model.Probe;
 import dev.millrace.testing.Patience;
 import java.io.IOException;
@@ -52,12 +54,19 @@ class ControlServerTest {
             listener,
             new Instance("me", "1.2.3", Instant.EPOCH, listener.address()),
             List.of(
-                PipelineHandle.of(
-                    () -> FakePipeline.config("good", List.of()), good, NoDeadLetters::new),
-                PipelineHandle.of(
-                    () -> FakePipeline.config("bad", List.of("users")), bad, NoDeadLetters::new)),
+                handle(FakePipeline.config("good", List.of()), good),
+                handle(FakePipeline.config("bad", List.of("users")), bad)),
             probes,
             new ControlOptions(Optional.empty(), new FakeReload(), Patience.LIMIT));
+  }
+
+  private static PipelineHandle handle(PipelineConfig config, Supervisor pipeline) {
+    return new SupervisedPipeline(
+        () -> config,
+        new TargetFacts(pipeline, Optional.empty()),
+        NoDeadLetters::new,
+        Optional.empty(),
+        Optional::empty);
   }
 
   @AfterEach

@@ -3,8 +3,10 @@ package dev.millrace.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.api.HealthInfo;
+import dev.millrace.config.LoginFiles.Server;
 import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelineState;
+import dev.millrace.health.FailedProbes.FailedProbe;
 import dev.millrace.internal.Reason;
 import dev.millrace.internal.time.Activity;
 import dev.millrace.model.CollectionCopy.Status;
@@ -12,12 +14,16 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
+import dev.millrace.verify.audit.AuditView;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PipelineHealthTest {
   private static final Namespace ORDERS = new Namespace("shop", "orders");
@@ -117,13 +123,80 @@ class PipelineHealthTest {
     assertThat(verdict()).startsWith("needs_you");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "POSTGRES-FULL",
+        "SQLITE-FULL",
+        "MONGODB-FULL",
+        "SEARCH-FULL",
+        "NATS-STORAGE",
+        "VIEW-DISK",
+        "POSTGRES-PRIVILEGE",
+        "SOURCE-PRIVILEGE",
+        "KAFKA-PERMISSION",
+        "NATS-PERMISSION",
+        "TLS-HANDSHAKE"
+      })
+  void whatOnlyAPersonCanCureNeedsOneAtOnceAlsoBetweenAttempts(String code) throws Exception {
+    pipeline.recorder().became(retrying("MR-" + code));
+    assertThat(verdict()).startsWith("needs_you: nothing was delivered");
+
+    pipeline.state = retrying("MR-" + code);
+    assertThat(verdict()).startsWith("needs_you: MR-" + code);
+  }
+
+  @Test
+  void anOutageHidesNoTroubleThatNeedsAPerson() {
+    pipeline.letters.add(PageFixture.letter("1", "{}"));
+    pipeline.state = retrying("MR-POSTGRES-AWAY");
+
+    assertThat(verdict())
+        .startsWith("needs_you: the target has rejected 1 document; MR-POSTGRES-AWAY");
+  }
+
+  @Test
+  void aFailedHealthCheckCountsUnlessThePipelineDelivers() {
+    Instant since = pipeline.since();
+    pipeline.failedProbe = Optional.of(new FailedProbe(Server.TARGET, since, since, since));
+    assertThat(verdict()).startsWith("behind: the target has not answered");
+    assertThat(verdictAfter(PipelineHealth.LONG_OUTAGE.plusSeconds(1))).startsWith("needs_you");
+
+    pipeline.lastDelivery = since.plusSeconds(1);
+    assertThat(verdict()).startsWith("well");
+  }
+
+  @Test
+  void isNotWellBeforeTheStoredRecordsAreRead() {
+    pipeline.awaitsRecords = true;
+
+    assertThat(verdict()).startsWith("behind");
+  }
+
+  @Test
+  void aCollectionThatTheAuditCannotReadNeedsAPerson() {
+    AuditView.Collection orders =
+        new AuditView.Collection(ORDERS, AuditView.Verdict.FAILED, Optional.empty(), -1, "refused");
+    pipeline.audit =
+        Optional.of(
+            new AuditView(
+                AuditView.State.RUNNING,
+                "",
+                true,
+                Instant.EPOCH,
+                new AuditView.Totals(0, 0, 0, 0),
+                List.of(orders)));
+
+    assertThat(verdict()).startsWith("needs_you: the audit cannot compare shop.orders: refused");
+  }
+
   @Test
   void anOutageGoesOnThroughStartsThatSucceed() throws Exception {
-    pipeline.recorder().became(retrying("MR-POSTGRES-FULL"));
+    pipeline.recorder().became(retrying("MR-POSTGRES-AWAY"));
     pipeline.recorder().became(pipeline.state);
 
     assertThat(verdict())
-        .startsWith("behind: nothing was delivered since the error MR-POSTGRES-FULL");
+        .startsWith("behind: nothing was delivered since the error MR-POSTGRES-AWAY");
     Instant later =
         pipeline
             .metrics()
@@ -132,7 +205,7 @@ class PipelineHealthTest {
             .since()
             .plus(PipelineHealth.LONG_OUTAGE)
             .plusSeconds(1);
-    pipeline.recorder().became(retrying("MR-POSTGRES-FULL"));
+    pipeline.recorder().became(retrying("MR-POSTGRES-AWAY"));
     assertThat(PipelineHealth.of(pipeline, false, later, Disclosure.ALL).orElseThrow().verdict())
         .isEqualTo("needs_you");
   }

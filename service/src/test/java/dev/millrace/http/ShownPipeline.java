@@ -10,6 +10,7 @@ import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelineMetrics;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.internal.pipeline.MetricsRecorder;
+import dev.millrace.health.FailedProbes.FailedProbe;
 import dev.millrace.internal.RequestedStop;
 import dev.millrace.internal.time.Activity;
 import dev.millrace.model.Failure;
@@ -43,6 +44,9 @@ final class ShownPipeline implements PipelineHandle {
   volatile Predicate<DeadLetter> accepts = any -> true;
 
   volatile long lagSeconds;
+  volatile Optional<FailedProbe> failedProbe = Optional.empty();
+  volatile Instant lastDelivery = Instant.EPOCH;
+  volatile boolean awaitsRecords;
   volatile long historyLeftSeconds = -1;
   volatile Map<Activity, Double> activityShares = Map.of();
   volatile Map<Namespace, Double> tableShares = Map.of();
@@ -112,6 +116,21 @@ final class ShownPipeline implements PipelineHandle {
   @Override
   public PipelineMetrics metrics() {
     return metrics;
+  }
+
+  @Override
+  public Optional<FailedProbe> failedProbe() {
+    return failedProbe;
+  }
+
+  @Override
+  public Instant lastDelivery() {
+    return lastDelivery;
+  }
+
+  @Override
+  public boolean awaitsRecords() {
+    return awaitsRecords;
   }
 
   @Override

@@ -4,11 +4,12 @@ import dev.millrace.model.Namespace;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The result of a verification.
  *
- * @param collections the number of compared collections
+ * @param compared the collections that were compared
  * @param leftOut the number of collections that could not be compared
  * @param documents the number of documents read from the source
  * @param unsettled rows that may differ: they kept changing, or their {@code _id} cannot be queried
@@ -19,7 +20,7 @@ import java.util.Map;
  * @param missingValues the values that columns cannot hold, by collection and field
  */
 public record Findings(
-    int collections,
+    Set<Namespace> compared,
     int leftOut,
     long documents,
     Map<RowId, Differing> differing,
@@ -31,6 +32,11 @@ public record Findings(
     Map<Namespace, Map<String, Long>> missingValues) {
   public Findings {
     differing = Collections.unmodifiableMap(new LinkedHashMap<>(differing));
+  }
+
+  /** The number of compared collections. */
+  public int collections() {
+    return compared.size();
   }
 
   public long count(Difference how) {

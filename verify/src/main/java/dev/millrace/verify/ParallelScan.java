@@ -293,8 +293,11 @@ final class ParallelScan implements AutoCloseable {
    * @param settled the result of checking the suspects again
    */
   Findings findings(Selection selection, RecheckResult settled, long time) {
+    Set<Namespace> compared = new HashSet<>(selection.followed().keySet());
+    compared.addAll(selection.gone());
+    compared.removeAll(leftOut);
     return new Findings(
-        selection.followed().size() + selection.gone().size() - leftOut.size(),
+        compared,
         selection.leftOut() + leftOut.size(),
         documents,
         settled.differing(),

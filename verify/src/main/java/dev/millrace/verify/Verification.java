@@ -12,6 +12,8 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.bson.BsonValue;
 
 /**
@@ -172,6 +174,20 @@ public final class Verification implements AutoCloseable {
         - settled.unsettled().size()
         - settled.undelivered().size()
         - settled.deadLetters().size();
+  }
+
+  /**
+   * Checks rows again that differed earlier, and returns those that no longer count as a
+   * difference: they are equal, have a dead letter, or the pipeline no longer replicates their
+   * collection.
+   */
+  public Set<RowId> resolved(Map<RowId, BsonValue> rows) {
+    Map<RowId, BsonValue> followed = new LinkedHashMap<>(rows);
+    followed.keySet().removeIf(it -> !source.follows(it.namespace()));
+    RecheckResult settled = settle(followed, ClusterTime.NONE);
+    return rows.keySet().stream()
+        .filter(it -> settled.isEqual(it) || settled.deadLetters().contains(it))
+        .collect(Collectors.toSet());
   }
 
   @Override

@@ -144,7 +144,7 @@ public final class SourceCodes implements CodeSection {
             "Check it with `rs.printSecondaryReplicationInfo()`, or in the metrics of Atlas. If snapshots overload it, set `scan_limit`."),
         new Code(
             "MR-SOURCE-SECONDARY-OPLOG",
-            Reaction.RETRIES,
+            Reaction.AWAITS_PERSON,
             "The secondary's oplog no longer reaches back to the resume position, but the primary's does. No change is lost yet.",
             "Set `secondary_reads: snapshots` and run `millrace reload`. Set it back when the pipeline has caught up."),
         new Code(
@@ -225,7 +225,7 @@ public final class SourceCodes implements CodeSection {
             "Run `millrace check --initiate`."),
         new Code(
             "MR-SOURCE-SET",
-            Reaction.RETRIES,
+            Reaction.AWAITS_PERSON,
             "The URI names another replica set than the server has.",
             "Correct `replicaSet=` as the message says, then run `millrace restart`."),
         new Code(

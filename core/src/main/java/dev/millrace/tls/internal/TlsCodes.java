@@ -27,7 +27,7 @@ public final class TlsCodes implements CodeSection {
             "Wait. If it stays, give Millrace the key that the certificate was issued for."),
         new Code(
             "MR-TLS-HANDSHAKE",
-            Reaction.RETRIES,
+            Reaction.AWAITS_PERSON,
             "The server's certificate is of an unknown authority, has expired, is revoked or names another host; or the server rejects Millrace's certificate.",
             "Correct what the message names. Millrace reads renewed files at the next attempt."));
   }

@@ -107,6 +107,11 @@ public final class InstanceSearch {
     return at(RunningInstance.of(config.http()));
   }
 
+  /** As {@link #atPort}, but an instance that is starting or overloaded may count as absent. */
+  Result quicklyAtPort() {
+    return at(RunningInstance.quick(config.http()));
+  }
+
   /**
    * Checks whether this instance runs the configuration. If it is a follower in a cluster, its
    * leader is accepted without a comparison, because the leader's machine may use other addresses

@@ -5,6 +5,7 @@ import dev.millrace.cli.common.ConfigFileOptions;
 import dev.millrace.cli.common.Confirmation;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.common.InstanceUpdates;
 import dev.millrace.cli.common.PipelineOption;
 import dev.millrace.config.LogConfig;
 import dev.millrace.config.MillraceConfig;
@@ -80,6 +81,7 @@ final class DeadLettersDiscard implements Callable<Integer> {
       }
       console.out().println("%,d discarded".formatted(DeadLetterPages.discard(store, filter)));
     }
+    InstanceUpdates.recordsChanged(config);
     return ExitCode.OK;
   }
 }

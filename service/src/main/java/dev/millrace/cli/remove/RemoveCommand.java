@@ -7,6 +7,7 @@ import dev.millrace.cli.common.ConfigFileOptions;
 import dev.millrace.cli.common.Confirmation;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.common.InstanceUpdates;
 import dev.millrace.cli.common.PipelineOption;
 import dev.millrace.cli.common.SilentOwner;
 import dev.millrace.cli.position.StoppedPipeline;
@@ -104,6 +105,7 @@ public final class RemoveCommand implements Callable<Integer> {
                 .formatted(removed.name()));
       }
       remove(stopped, removal, removed);
+      InstanceUpdates.recordsChanged(config);
       Inventory after = removal.reread().inventory();
       report.printResult(before, after);
       return after.deletable().isEmpty() ? ExitCode.OK : ExitCode.FAILED;

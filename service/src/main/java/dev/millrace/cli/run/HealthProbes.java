@@ -1,18 +1,25 @@
 package dev.millrace.cli.run;
 
 import dev.millrace.client.RunningInstance;
+import dev.millrace.config.LoginFiles.Server;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.ha.ClusterView;
 import dev.millrace.ha.Leadership;
+import dev.millrace.health.FailedProbes;
 import dev.millrace.http.ControlServer;
 import dev.millrace.model.Probe;
+import dev.millrace.settings.Secret;
 import dev.millrace.wiring.Wiring;
+import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -35,6 +42,13 @@ final class HealthProbes implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("millrace-probes").factory());
 
+  private final FailedProbes failed =
+      new FailedProbes(
+          InstantSource.system(),
+          CompletableFuture.delayedExecutor(
+              ASK_EVERY_SECONDS,
+              TimeUnit.SECONDS,
+              it -> Thread.ofPlatform().daemon().name("millrace-probe").start(it)));
   private @Nullable ControlServer server;
   private List<PipelineConfig> pipelines;
   private Set<String> stoppedHere = Set.of();
@@ -93,11 +107,44 @@ final class HealthProbes implements AutoCloseable {
     }
   }
 
-  /** Creates the probes, which connect at their first use. */
+  /**
+   * Creates a probe for each kind of server in use, which passes if all such servers answer. The
+   * probes connect at their first use.
+   */
   synchronized Map<String, Probe> current() {
     Set<String> stopped = new HashSet<>(stoppedHere);
     stopped.addAll(stoppedAtLeader);
-    return new Wiring(config.with(pipelines)).probes(stopped);
+    Wiring wiring = new Wiring(config);
+    Map<Secret, List<PipelineConfig>> bySource = new LinkedHashMap<>();
+    pipelines.forEach(
+        it -> bySource.computeIfAbsent(it.source().uri(), any -> new ArrayList<>()).add(it));
+    Map<String, List<Probe>> byKind = new LinkedHashMap<>();
+    for (List<PipelineConfig> same : bySource.values()) {
+      byKind
+          .computeIfAbsent("mongo", any -> new ArrayList<>())
+          .add(probe(wiring, Server.SOURCE, same));
+    }
+    for (PipelineConfig one : pipelines) {
+      if (!stopped.contains(one.name())) {
+        byKind
+            .computeIfAbsent(one.target().type(), any -> new ArrayList<>())
+            .add(probe(wiring, Server.TARGET, List.of(one)));
+      }
+    }
+    Map<String, Probe> probes = new LinkedHashMap<>();
+    byKind.forEach((kind, all) -> probes.put(kind, Probe.all(all)));
+    return probes;
+  }
+
+  private Probe probe(Wiring wiring, Server server, List<PipelineConfig> users) {
+    return failed.watch(
+        wiring.probe(users.getFirst(), server),
+        server,
+        users.stream().map(PipelineConfig::name).toList());
+  }
+
+  FailedProbes failed() {
+    return failed;
   }
 
   @Override

@@ -8,6 +8,7 @@ import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
 import dev.millrace.ha.ClusterView;
 import dev.millrace.ha.Leadership;
+import dev.millrace.health.FailedProbes;
 import dev.millrace.http.PipelineHandle;
 import dev.millrace.internal.RequestedStop;
 import dev.millrace.internal.memory.MemoryBudget;
@@ -17,6 +18,7 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.source.internal.ScanLimiter;
+import dev.millrace.verify.record.VerifyRecord;
 import dev.millrace.wiring.Wiring;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,6 +56,7 @@ final class Pipelines implements Reloader.PipelineControl {
   private final MemoryBudget budget;
   private final Map<String, MemoryShare> shares = new HashMap<>();
   private final boolean acceptsStops;
+  private final FailedProbes probes;
   private final BiConsumer<List<PipelineConfig>, Set<String>> whenChanged;
   private final List<Supervisor> supervisors = new CopyOnWriteArrayList<>();
   private final List<PipelineHandle> handles = new CopyOnWriteArrayList<>();
@@ -83,8 +86,10 @@ final class Pipelines implements Reloader.PipelineControl {
       Owner owner,
       MemoryBudget budget,
       boolean acceptsStops,
+      FailedProbes probes,
       BiConsumer<List<PipelineConfig>, Set<String>> whenChanged) {
     this.acceptsStops = acceptsStops;
+    this.probes = probes;
     this.leadership = leadership;
     this.owner = owner;
     this.budget = budget;
@@ -199,7 +204,10 @@ final class Pipelines implements Reloader.PipelineControl {
                 before
                     .map(one -> one.successor(plan))
                     .orElseGet(() -> new Supervisor(plan, leadership, owner)),
-            this::publishConfigs);
+            this::publishConfigs,
+            probes,
+            /* watchesRecords= */ acceptsStops);
+    probes.forget(name);
     wired.put(name, pipeline);
     Supervisor next = pipeline.supervisor();
     if (acceptsStops) {
@@ -264,6 +272,11 @@ final class Pipelines implements Reloader.PipelineControl {
         config.name(), any -> new ScanLimiter(config.source().scanLimit()));
   }
 
+  /** Lets the verdict of a pipeline know what a comparison has found. */
+  void verified(String name, VerifyRecord found) {
+    wired(name).ifPresent(it -> it.handle().verified(found));
+  }
+
   @Override
   public void limit(PipelineConfig config) {
     wired(config.name()).ifPresent(it -> it.limit(config));
@@ -280,6 +293,7 @@ final class Pipelines implements Reloader.PipelineControl {
   private synchronized void forget(String name) {
     wired.remove(name);
     limiters.remove(name);
+    probes.forget(name);
     supervisors.removeIf(one -> one.name().equals(name));
     handles.removeIf(one -> one.name().equals(name));
     releaseMemoryShare(name);

@@ -137,6 +137,7 @@ public final class RunningProgram implements AutoCloseable {
             owner,
             budget,
             acceptsStops,
+            probes.failed(),
             (now, stopped) -> {
               applied.set(now);
               probes.use(now, stopped);
@@ -151,7 +152,7 @@ public final class RunningProgram implements AutoCloseable {
             new Reloader(config, configReader, pipelines, configuration),
             ControlOptions.DEFAULT_TIMEOUT,
             ControlOptions.DEFAULT_COUNT_TIMEOUT,
-            new BackgroundVerifications(config, pipelines::limiter, budget),
+            new BackgroundVerifications(config, pipelines::limiter, budget, pipelines::verified),
             // The folder's name has the port, so that instances on one machine do not share files.
             state.map(folder -> folder.resolve("http-" + config.http().port())),
             token);

@@ -8,7 +8,11 @@ import dev.millrace.engine.CopyPlan;
 import dev.millrace.engine.PipelinePlan;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
+import dev.millrace.health.FailedProbes;
+import dev.millrace.health.RecordWatch;
+import dev.millrace.health.TargetFacts;
 import dev.millrace.http.PipelineHandle;
+import dev.millrace.http.SupervisedPipeline;
 import dev.millrace.internal.RequestedStop;
 import dev.millrace.internal.log.LogContext;
 import dev.millrace.internal.memory.MemoryShare;
@@ -41,6 +45,8 @@ final class WiredPipeline implements LoginRotation.Rotated {
   private final Function<PipelineConfig, PipelinePlan> planner;
   private final Supervisor supervisor;
   private final Optional<Audit> audit;
+  private final Optional<RecordWatch> records;
+  private final PipelineHandle handle;
   private final Runnable whenRotated;
   private final LoginRotation rotation = new LoginRotation(this);
   private volatile PipelineConfig config;
@@ -48,6 +54,7 @@ final class WiredPipeline implements LoginRotation.Rotated {
   /**
    * @param overwrites whether the first start has the consent of {@code --overwrite}, which the
    *     settings do not keep
+   * @param watchesRecords false for a job, whose verdict no one reads
    */
   WiredPipeline(
       PipelineConfig config,
@@ -56,7 +63,9 @@ final class WiredPipeline implements LoginRotation.Rotated {
       MemoryShare share,
       boolean overwrites,
       Function<PipelinePlan, Supervisor> supervising,
-      Runnable whenRotated) {
+      Runnable whenRotated,
+      FailedProbes probes,
+      boolean watchesRecords) {
     this.config = config;
     this.wiring = wiring;
     this.whenRotated = whenRotated;
@@ -67,6 +76,29 @@ final class WiredPipeline implements LoginRotation.Rotated {
       supervisor.allowOverwrite();
     }
     this.audit = SupervisedAudit.of(this::inUse, wiring, limiter, supervisor);
+    this.records =
+        watchesRecords
+            ? Optional.of(
+                RecordWatch.of(
+                    supervisor,
+                    new WiredRecordReader(this::inUse, wiring, limiter, audit),
+                    this::readRecords,
+                    () -> probes.ask(config.name())))
+            : Optional.empty();
+    this.handle =
+        new SupervisedPipeline(
+            this::inUse,
+            new TargetFacts(supervisor, records),
+            () -> rotation.open(wiring::letters),
+            audit,
+            () -> probes.of(config.name()));
+  }
+
+  private void readRecords(Runnable reading) {
+    Thread.ofPlatform()
+        .daemon()
+        .name("millrace-%s-records".formatted(config.name()))
+        .start(LogContext.ofPipeline(config.name(), reading));
   }
 
   /**
@@ -83,13 +115,15 @@ final class WiredPipeline implements LoginRotation.Rotated {
   }
 
   PipelineHandle handle() {
-    return PipelineHandle.of(this::inUse, supervisor, () -> rotation.open(wiring::letters), audit);
+    return handle;
   }
 
   void start() {
     supervisor.retryIf(this::isRotation);
     supervisor.start();
     audit.ifPresent(Audit::start);
+    // The servers are awake now. A later first reading could wake them again.
+    records.ifPresent(it -> supervisor.begun().thenRun(it::readIfDue));
     rotation.start();
   }
 

@@ -25,10 +25,7 @@ record Overview(Console console) {
               pipeline.stateLabel(),
               Long.toString(pipeline.events()),
               pipeline.lagSeconds().map(it -> it + " s").orElse("-"),
-              pipeline
-                  .savedPositionTime()
-                  .or(() -> pipeline.stop().flatMap(any -> pipeline.positionTime()))
-                  .orElse("-"),
+              pipeline.savedPositionTime().orElse("-"),
               detail(pipeline)));
     }
     console.advice().about("");

@@ -138,7 +138,7 @@ public final class StatusCommand implements Callable<Integer> {
     }
     String name = options.hasAddresses() ? selected.getFirst().name() : pipelineOption.pipeline();
     // --json passes on what the instance sends, which can have fields that this version lacks.
-    Optional<JsonNode> answer = instance.pipelines(config.http().token());
+    Optional<JsonNode> answer = instance.pipelinesWithRecords(config.http().token());
     List<JsonNode> sent =
         answer.stream()
             .flatMap(JsonNode::valueStream)

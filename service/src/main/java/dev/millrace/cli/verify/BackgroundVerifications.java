@@ -16,6 +16,7 @@ import dev.millrace.source.internal.ScanLimiter;
 import dev.millrace.verify.Differing;
 import dev.millrace.verify.Findings;
 import dev.millrace.verify.Progress;
+import dev.millrace.verify.record.VerifyRecord;
 import dev.millrace.wiring.Wiring;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /** Verifies pipelines of this instance for the web page, each on a thread of its own. */
@@ -42,6 +44,7 @@ public final class BackgroundVerifications implements Verifications {
   private final MillraceConfig config;
   private final Function<PipelineConfig, ScanLimiter> limiters;
   private final MemoryBudget budget;
+  private final BiConsumer<String, VerifyRecord> results;
   private final Map<String, Status> last = new ConcurrentHashMap<>();
 
   /** The pipelines that are being compared. */
@@ -49,9 +52,14 @@ public final class BackgroundVerifications implements Verifications {
 
   /**
    * @param limiters gives a pipeline's limiter, which its snapshots use too
+   * @param results gets the name of a pipeline, and what its comparison has found
    */
   public BackgroundVerifications(
-      MillraceConfig config, Function<PipelineConfig, ScanLimiter> limiters, MemoryBudget budget) {
+      MillraceConfig config,
+      Function<PipelineConfig, ScanLimiter> limiters,
+      MemoryBudget budget,
+      BiConsumer<String, VerifyRecord> results) {
+    this.results = results;
     this.budget = budget;
     this.limiters = limiters;
     this.config = config;
@@ -104,6 +112,7 @@ public final class BackgroundVerifications implements Verifications {
               Comparison.open(
                   new Wiring(config), pipeline, PATIENCE, limiters.apply(pipeline), progress)) {
         Findings found = comparison.verification().run();
+        results.accept(pipeline.name(), VerifyRecord.of(found));
         VerificationInfo result = done(found, pipeline.source().noun());
         return new Status(result, result.equal() ? result.message() : counts(found, result));
       }

@@ -8,6 +8,7 @@ import dev.millrace.cli.common.ExitCode;
 import dev.millrace.cli.common.HiddenFields;
 import dev.millrace.cli.common.InstanceSearch;
 import dev.millrace.cli.common.InstanceSearch.Result;
+import dev.millrace.cli.common.InstanceUpdates;
 import dev.millrace.cli.common.Instances;
 import dev.millrace.cli.common.PipelineOption;
 import dev.millrace.client.RunningInstance;
@@ -28,6 +29,7 @@ import dev.millrace.verify.Findings;
 import dev.millrace.verify.PastedId;
 import dev.millrace.verify.RowId;
 import dev.millrace.verify.Verification;
+import dev.millrace.verify.record.VerifyRecord;
 import dev.millrace.wiring.Wiring;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -298,9 +300,12 @@ public final class VerifyCommand implements Callable<Integer> {
         }
         VerifyReport report = new VerifyReport(one.name(), one.source().noun(), found, begun);
         report.examples(console.err());
+        VerifyRecord result = VerifyRecord.of(found);
         if (repair) {
           requestRepair(report, refresh);
-          report.repaired(verification.countRepaired(found.differing()));
+          long repaired = verification.countRepaired(found.differing());
+          report.repaired(repaired);
+          result = repaired == found.differing().size() ? VerifyRecord.ofRepaired(found) : result;
         } else if (options.hasAddresses() && found.repairable() > 0) {
           console
               .err()
@@ -309,6 +314,7 @@ public final class VerifyCommand implements Callable<Integer> {
         } else if (options.hasAddresses() && found.undelivered() > 0) {
           console.err().println("To deliver the pending changes, run `millrace copy`.");
         }
+        tellInstance(config, one, result);
         return report;
       }
     }
@@ -330,7 +336,23 @@ public final class VerifyCommand implements Callable<Integer> {
         requestRepair(report, refresh);
         report.repaired(verification.ofDocuments(inquiry.parts(), choice(one))::again);
       }
+      // The instance checks these rows again, and so notices those that were repaired.
+      tellInstance(config, one, VerifyRecord.ofRows(report.toRepair()));
       return report;
+    }
+  }
+
+  /** Otherwise the verdict would stay "well", or keep a difference that is repaired. */
+  private void tellInstance(MillraceConfig config, PipelineConfig one, VerifyRecord result) {
+    if (!options.hasAddresses()) {
+      InstanceUpdates.verified(config, one.name(), result)
+          .filter(any -> !result.differingRows().isEmpty())
+          .ifPresent(code ->
+              console
+                  .err()
+                  .printf(
+                      "The verdict of the running instance does not include this result (%s).%n",
+                      code));
     }
   }
 

@@ -2,6 +2,7 @@ package dev.millrace.cli.cutover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.model.Namespace;
 import dev.millrace.targets.Cutover.Estimate;
 import dev.millrace.verify.Findings;
 import dev.millrace.verify.IncrementalFindings;
@@ -9,12 +10,24 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class StopForecastTest {
   private static List<String> lines(
       long documents, long changed, boolean stored, List<Estimate> steps) {
-    Findings found = new Findings(1, 0, documents, Map.of(), 0, 0, 0, true, 0, Map.of());
+    Findings found =
+        new Findings(
+            Set.of(new Namespace("shop", "orders")),
+            0,
+            documents,
+            Map.of(),
+            0,
+            0,
+            0,
+            true,
+            0,
+            Map.of());
     IncrementalFindings result =
         new IncrementalFindings(found, 1, changed, Duration.ofSeconds(60), stored);
     return new StopForecast(

@@ -12,6 +12,7 @@ import dev.millrace.config.MillraceConfig;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.ha.Leadership;
 import dev.millrace.ha.SoloLeadership;
+import dev.millrace.health.FailedProbes;
 import dev.millrace.internal.memory.MemoryBudget;
 import dev.millrace.lab.KafkaServer;
 import dev.millrace.lab.Lab;
@@ -33,6 +34,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -290,6 +292,7 @@ class SecretRotationTest {
               new Owner("me", ""),
               MemoryBudget.ofHeap(),
               true,
+              new FailedProbes(InstantSource.system(), any -> {}),
               (now, stopped) -> {});
       try {
         pipelines.startAll(config.pipelines(), new Wiring(config));

@@ -3,8 +3,10 @@ package dev.millrace.cli.verify;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.api.VerificationInfo;
+import dev.millrace.model.Namespace;
 import dev.millrace.verify.Findings;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -22,7 +24,16 @@ class BackgroundVerificationsTest {
     VerificationInfo status =
         BackgroundVerifications.done(
             new Findings(
-                1, leftOut, 2, Map.of(), unsettled, undelivered, deadLetters, true, 0, Map.of()),
+                Set.of(new Namespace("shop", "totals")),
+                leftOut,
+                2,
+                Map.of(),
+                unsettled,
+                undelivered,
+                deadLetters,
+                true,
+                0,
+                Map.of()),
             "view");
     assertThat(status.message()).contains(words);
     assertThat(status.differences()).isEqualTo(deadLetters + undelivered);

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.bson.BsonInt32;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -98,7 +99,7 @@ class VerifyReportTest {
     long values = counts.getOrDefault("values", 0);
     Findings found =
         new Findings(
-            2,
+            Set.of(new Namespace("shop", "orders"), new Namespace("shop", "users")),
             counts.getOrDefault("left_out", 0),
             1_200,
             differing,

@@ -52,7 +52,7 @@ public final class ColumnCodes {
                     prefix + "MISFIT",
                     Reaction.REJECTS,
                     "The table rejects a document, because of a constraint, a trigger or a value that the database cannot store. Or a trigger or rule skips the write.",
-                    "Change the table or the document. Millrace sends it again by itself; `millrace deadletters replay --all` does so at once."),
+                    "Change the table or the document."),
                 new Code(
                     prefix + "MISMATCH",
                     Reaction.CONTINUES,

@@ -58,6 +58,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the tables of {@link SqlSink} for {@code millrace verify}. */
 public final class SqlTableView implements OwnedTables {
+  /** A table with fewer rows is read whole in a moment. */
+  private static final long SMALL_TABLE_ROWS = 50_000;
+
   /** The number of keys in one query, within every database's limit for parameters. */
   private static final int KEYS_AT_ONCE = 500;
 
@@ -255,6 +258,35 @@ public final class SqlTableView implements OwnedTables {
             Collectors.toMap(
                 it -> it,
                 it -> mayLack.getOrDefault(it, true) ? countMissingValues(it, rows) : Map.of()));
+  }
+
+  @Override
+  public Map<Namespace, Map<String, Long>> countMissingValuesQuickly(
+      Predicate<Namespace> collections) {
+    Set<Namespace> cheap = new HashSet<>(collections());
+    cheap.removeIf(collections.negate());
+    withoutMismatchIndex().stream()
+        .filter(collections)
+        .filter(this::isLarge)
+        .forEach(cheap::remove);
+    return countMissingValues(cheap);
+  }
+
+  private boolean isLarge(Namespace collection) {
+    return count(collection, SMALL_TABLE_ROWS).orElseThrow() >= SMALL_TABLE_ROWS;
+  }
+
+  /** Releases before 1.3.0 created no such index. */
+  private List<Namespace> withoutMismatchIndex() {
+    return database.read(
+        "listing the indexes in",
+        connection -> {
+          MismatchedRows rows = new MismatchedRows(connection, database.dialect());
+          return tableNames(connection).entrySet().stream()
+              .filter(it -> !rows.isIndexedIn(it.getValue()))
+              .map(Map.Entry::getKey)
+              .toList();
+        });
   }
 
   /** Leaves out the collections with child tables, which are counted in any case. */

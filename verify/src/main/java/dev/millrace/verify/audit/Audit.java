@@ -48,6 +48,9 @@ public final class Audit implements AutoCloseable {
   /** Null before the first session, and while another instance leads. */
   private volatile @Nullable AuditResults results;
 
+  /** What the store had when the service last read it; null before that. */
+  private volatile @Nullable AuditResults stored;
+
   private volatile Instant started = Instant.now();
   private volatile boolean onLagWait;
   private volatile String error = "";
@@ -92,8 +95,25 @@ public final class Audit implements AutoCloseable {
     thread.start();
   }
 
+  /**
+   * Shows these stored results until the audit has newer ones. So they count while the pipeline
+   * does not run, and at once after its start.
+   */
+  public void show(Term term, Map<Namespace, String> texts) {
+    AuditResults own = results;
+    if (own == null || own.term().compareTo(term) < 0) {
+      stored = new AuditResults(term, texts);
+    }
+  }
+
+  private @Nullable AuditResults newestResults() {
+    AuditResults own = results;
+    AuditResults read = stored;
+    return own == null || (read != null && own.term().compareTo(read.term()) < 0) ? read : own;
+  }
+
   public AuditView view() {
-    AuditResults known = pipeline.isElsewhere() ? null : results;
+    AuditResults known = pipeline.isElsewhere() ? null : newestResults();
     State state = state();
     return new AuditView(
         state,
@@ -142,6 +162,7 @@ public final class Audit implements AutoCloseable {
     error = "";
     if (pipeline.isElsewhere()) {
       results = null;
+      stored = null;
       started = Instant.now();
     }
   }

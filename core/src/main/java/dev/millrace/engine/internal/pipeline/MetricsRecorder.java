@@ -10,6 +10,7 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
@@ -47,6 +48,7 @@ public final class MetricsRecorder {
   private volatile boolean awaitsStart;
   private volatile @Nullable Outage outage;
   private volatile long savedAt;
+  private volatile Instant lastDelivery = Instant.EPOCH;
   private volatile long historyLeft = -1;
   private volatile @Nullable Position delivered;
   private volatile @Nullable Position saved;
@@ -142,6 +144,7 @@ public final class MetricsRecorder {
     batches.increment();
     if (stored.changes() > 0) {
       outage = null;
+      lastDelivery = clock.instant();
     }
   }
 
@@ -171,6 +174,15 @@ public final class MetricsRecorder {
     savedAt = clock.millis();
   }
 
+  /** Does nothing unless the pipeline is stopped on request, because a run knows better. */
+  public void storedDuringStop(@Nullable Position position) {
+    if (awaitsStart) {
+      delivered = position;
+      resumable = position;
+      saved = position == null || position.equals(saved) ? position : null;
+    }
+  }
+
   void historyLeft(long seconds) {
     historyLeft = seconds;
   }
@@ -197,6 +209,10 @@ public final class MetricsRecorder {
     return ages;
   }
 
+  public Instant lastDelivery() {
+    return lastDelivery;
+  }
+
   public Optional<Outage> outage() {
     return Optional.ofNullable(outage);
   }
@@ -210,7 +226,7 @@ public final class MetricsRecorder {
   }
 
   public long historyLeftSeconds() {
-    return needsOplog() ? historyLeft : -1;
+    return shouldRunHere() || (awaitsStart && resumable != null) ? historyLeft : -1;
   }
 
   public @Nullable Position deliveredPosition() {

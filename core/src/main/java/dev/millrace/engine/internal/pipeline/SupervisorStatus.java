@@ -1,6 +1,7 @@
 package dev.millrace.engine.internal.pipeline;
 
 import dev.millrace.engine.CopyView;
+import dev.millrace.engine.LastRun;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.internal.pipeline.SupervisorState.Active;
 import dev.millrace.engine.internal.pipeline.SupervisorState.Resting;
@@ -19,17 +20,24 @@ import org.jspecify.annotations.Nullable;
  * @param lastCopyView the snapshot progress at the end of the last run. It is cleared when this
  *     instance loses leadership, the pipeline is stopped on request, or the supervisor is closed,
  *     because another instance or a command may then change the snapshots.
+ * @param lastRun empty before the first run of this leadership has ended
  */
 public record SupervisorStatus(
     SupervisorState state,
     Instant since,
     long runs,
     @Nullable Pipeline running,
-    CopyView lastCopyView) {
+    CopyView lastCopyView,
+    Optional<LastRun> lastRun) {
 
   public static SupervisorStatus waiting(long earlierRuns) {
     return new SupervisorStatus(
-        new Active(new PipelineState.Waiting("")), Instant.now(), earlierRuns, null, CopyView.NONE);
+        new Active(new PipelineState.Waiting("")),
+        Instant.now(),
+        earlierRuns,
+        null,
+        CopyView.NONE,
+        Optional.empty());
   }
 
   public SupervisorStatus withState(SupervisorState next) {
@@ -38,22 +46,23 @@ public record SupervisorStatus(
     boolean continues =
         (next.getClass() == state.getClass() && next.shown().name().equals(before.name()))
             || (isTrying(next.shown()) && isTrying(before));
-    boolean isElsewhere = next instanceof Resting || next.shown() instanceof PipelineState.Waiting;
+    boolean isElsewhere = next.shown() instanceof PipelineState.Waiting;
     return new SupervisorStatus(
         next,
         continues ? since : Instant.now(),
         runs,
         running,
-        isElsewhere ? CopyView.NONE : lastCopyView);
+        isElsewhere || next instanceof Resting ? CopyView.NONE : lastCopyView,
+        isElsewhere ? Optional.empty() : lastRun);
   }
 
   public SupervisorStatus withRun(Pipeline pipeline) {
     Active next = new Active(new PipelineState.Running(pipeline.opened().term()));
-    return new SupervisorStatus(next, Instant.now(), runs + 1, pipeline, lastCopyView);
+    return new SupervisorStatus(next, Instant.now(), runs + 1, pipeline, lastCopyView, lastRun);
   }
 
-  public SupervisorStatus afterRun(CopyView finalView) {
-    return new SupervisorStatus(state, since, runs, null, finalView);
+  public SupervisorStatus afterRun(CopyView finalView, LastRun ended) {
+    return new SupervisorStatus(state, since, runs, null, finalView, Optional.of(ended));
   }
 
   public Optional<Resting> resting() {

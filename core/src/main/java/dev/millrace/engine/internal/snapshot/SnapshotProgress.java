@@ -389,10 +389,7 @@ final class SnapshotProgress {
   }
 
   boolean isPaused(Namespace namespace) {
-    return !edits.paused().isEmpty()
-        && (edits.paused().contains("*")
-            || edits.paused().contains(namespace.collection())
-            || edits.paused().contains(namespace.toString()));
+    return edits.pauses(namespace);
   }
 
   boolean isAnyPending() {

@@ -27,7 +27,7 @@ public final class CrateCodes implements CodeSection {
             "Nothing."),
         new Code(
             "MR-CRATE-BLOCKED",
-            Reaction.RETRIES,
+            Reaction.AWAITS_PERSON,
             "A table accepts no writes: it is blocked, or the disk is nearly full.",
             "Free space, and remove the block."),
         new Code(

@@ -49,7 +49,7 @@ public final class KafkaCodes implements CodeSection {
                 + "run `millrace restart`."),
         new Code(
             "MR-KAFKA-PERMISSION",
-            Reaction.RETRIES,
+            Reaction.AWAITS_PERSON,
             "The Kafka user lacks a permission.",
             "Allow it with the command in the message. Millrace needs `Read`, `Write` and `Describe` "
                 + "for its topics, and `Write` and `Describe` for its transactional id."),
@@ -60,7 +60,7 @@ public final class KafkaCodes implements CodeSection {
             "Free space in the temporary folder, or choose another one: `JAVA_OPTS=-Djava.io.tmpdir=FOLDER`."),
         new Code(
             "MR-KAFKA-NO-TOPIC",
-            Reaction.RETRIES,
+            Reaction.AWAITS_PERSON,
             "A topic does not exist, and Millrace cannot create it.",
             "Create it with the command in the message."),
         new Code(
@@ -102,8 +102,7 @@ public final class KafkaCodes implements CodeSection {
             "MR-KAFKA-TOO-LARGE",
             Reaction.REJECTS,
             "A record is larger than the topic's `max.message.bytes`, also after compression.",
-            "Raise that limit, or set `sink.compression: zstd`. Then run "
-                + "`millrace deadletters replay --all`."),
+            "Raise that limit, or set `sink.compression: zstd`."),
         new Code(
             "MR-KAFKA-STATE-TOO-LARGE",
             Reaction.STOPS,

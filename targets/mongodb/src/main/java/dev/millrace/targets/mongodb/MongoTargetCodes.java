@@ -46,7 +46,7 @@ public final class MongoTargetCodes implements CodeSection {
             "If it lasts, give the server more capacity."),
         new Code(
             "MR-MONGODB-FULL",
-            Reaction.RETRIES,
+            Reaction.AWAITS_PERSON,
             "The target has no space left.",
             "Free or add disk space there."),
         new Code(
@@ -114,18 +114,18 @@ public final class MongoTargetCodes implements CodeSection {
             Reaction.REJECTS,
             "A unique index in the target rejects a document, because another document has the same "
                 + "value.",
-            "Drop that index or make it not unique. Millrace then sends the document " + "again."),
+            "Drop that index or make it not unique."),
         new Code(
             "MR-MONGODB-VALIDATOR",
             Reaction.REJECTS,
             "A validator in the target rejects a document.",
-            "Change the validator or the document, then run `millrace deadletters replay --all`."),
+            "Change the validator or the document."),
         new Code(
             "MR-MONGODB-MISFIT",
             Reaction.REJECTS,
             "The target rejects a document for another reason, for example because a geospatial "
                 + "index cannot contain it.",
-            "Change the index or the document. Millrace then sends the document again."),
+            "Change the index or the document."),
         new Code(
             "MR-MONGODB-MIXED",
             Reaction.STOPS,
@@ -133,12 +133,12 @@ public final class MongoTargetCodes implements CodeSection {
             "Give them different names with `sink.namespaces`."),
         new Code(
             "MR-MONGODB-SHARD-KEY",
-            Reaction.RETRIES,
+            Reaction.AWAITS_PERSON,
             "The sharded target collection did not find a document by its `_id`.",
             "Upgrade the target to MongoDB 8.0, shard the collection by `_id`, or do not shard it."),
         new Code(
             "MR-MONGODB-VIEW",
-            Reaction.RETRIES,
+            Reaction.AWAITS_PERSON,
             "The target has a view or a time series collection with the collection's " + "name.",
             "Drop it, or set `sink.namespaces`."),
         new Code(

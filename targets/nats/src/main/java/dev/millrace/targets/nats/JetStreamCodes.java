@@ -33,7 +33,7 @@ public final class JetStreamCodes implements CodeSection {
             "Raise `max_msgs` or `max_bytes` of the stream, or let it discard old " + "messages."),
         new Code(
             "MR-NATS-STORAGE",
-            Reaction.RETRIES,
+            Reaction.AWAITS_PERSON,
             "The NATS server or the account has no storage left. In a stream with one replica, a transaction can then arrive in two parts.",
             "Free or add storage."),
         new Code(
@@ -68,14 +68,14 @@ public final class JetStreamCodes implements CodeSection {
                 + " are changed, wait."),
         new Code(
             "MR-NATS-PERMISSION",
-            Reaction.RETRIES,
+            Reaction.AWAITS_PERSON,
             "The NATS user may not publish or subscribe to a subject that Millrace needs.",
             "Allow the subject of the message in the user's permissions. Millrace needs `publish` "
                 + "to `STREAM.>`, `$JS.API.STREAM.INFO.STREAM` and `$JS.API.STREAM.MSG.GET.STREAM`, "
                 + "and `subscribe` to `_INBOX.>`."),
         new Code(
             "MR-NATS-ACCOUNT-LIMIT",
-            Reaction.RETRIES,
+            Reaction.AWAITS_PERSON,
             "The limits of the NATS account do not let Millrace create the stream.",
             "Raise the limits, or create the stream with the command of the message."),
         new Code(
@@ -120,7 +120,7 @@ public final class JetStreamCodes implements CodeSection {
             Reaction.REJECTS,
             "A message is larger than the server's `max_payload` or the stream's "
                 + "`max_msg_size` or `max_bytes`, or its subject is longer than 4 KB.",
-            "Raise the limit and run `millrace restart`, then `millrace deadletters replay --all`."),
+            "Raise the limit and run `millrace restart`."),
         new Code(
             "MR-NATS-STATE-TOO-LARGE",
             Reaction.STOPS,

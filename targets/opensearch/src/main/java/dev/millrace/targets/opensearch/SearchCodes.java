@@ -28,8 +28,13 @@ public final class SearchCodes implements CodeSection {
         new Code(
             "MR-SEARCH-BUSY",
             Reaction.RETRIES,
-            "A queue, the heap or a disk of the cluster is full, or the cluster has no leader. No change is lost.",
-            "Wait, or free disk space."),
+            "A queue or the heap of the cluster is full, or the cluster has no leader. No change is lost.",
+            "Wait. If it lasts, give the cluster more capacity."),
+        new Code(
+            "MR-SEARCH-FULL",
+            Reaction.AWAITS_PERSON,
+            "A disk of the cluster is nearly full, so it blocks writes. No change is lost.",
+            "Free or add disk space. The cluster then lifts the block by itself."),
         new Code(
             "MR-SEARCH-CLOSED",
             Reaction.RETRIES,
@@ -37,7 +42,7 @@ public final class SearchCodes implements CodeSection {
             "Nothing."),
         new Code(
             "MR-SEARCH-BLOCKED",
-            Reaction.RETRIES,
+            Reaction.AWAITS_PERSON,
             "An index is closed, or blocked for writes.",
             "Open the index, or remove its block."),
         new Code(
@@ -47,7 +52,7 @@ public final class SearchCodes implements CodeSection {
             "Nothing. If it repeats, two pipelines write to one index: give one of them another `sink.prefix`."),
         new Code(
             "MR-SEARCH-INDEX",
-            Reaction.RETRIES,
+            Reaction.AWAITS_PERSON,
             "An index cannot hold a collection, or the server refuses its mapping.",
             "Correct the index, its template or the setting that the message names. To leave that index alone, choose another name with `sink.indexes`."),
         new Code(

@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -143,6 +144,13 @@ final class SearchView extends StorageView implements TableRemarks {
               .forEach((field, count) -> counts.put(withCause(collection, field), count));
         });
     return Optional.of(counts);
+  }
+
+  @Override
+  public Map<Namespace, Map<String, Long>> countMissingValuesQuickly(
+      Predicate<Namespace> collections) {
+    return countMissingValues(
+        collections().stream().filter(collections).collect(Collectors.toSet()));
   }
 
   @Override

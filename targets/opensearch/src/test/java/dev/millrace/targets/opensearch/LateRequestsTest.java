@@ -100,7 +100,7 @@ class LateRequestsTest extends SearchFixture implements HttpFaults.Protocol {
             it -> {
               assertThat(it.failure())
                   .isInstanceOf(Failure.Transient.class)
-                  .returns("MR-SEARCH-BUSY", Failure::code);
+                  .returns("MR-SEARCH-FULL", Failure::code);
               assertThat(Blame.isAssigned(it)).isFalse();
             });
     live.call("PUT ~orders/_settings", "{'index.blocks.read_only_allow_delete': null}");

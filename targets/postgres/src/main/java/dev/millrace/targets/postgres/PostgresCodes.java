@@ -35,7 +35,7 @@ public final class PostgresCodes implements CodeSection {
             "If it keeps repeating, Millrace cannot divide the work. Run the `ALTER ROLE` of the message."),
         new Code(
             "MR-POSTGRES-FULL",
-            Reaction.RETRIES,
+            Reaction.AWAITS_PERSON,
             "The disk of the server is full.",
             "Free space. Millrace continues by itself."),
         new Code(
@@ -81,7 +81,7 @@ public final class PostgresCodes implements CodeSection {
             "Run the `CREATE EXTENSION` of the message, create the type, or correct the setting."),
         new Code(
             "MR-POSTGRES-PRIVILEGE",
-            Reaction.RETRIES,
+            Reaction.AWAITS_PERSON,
             "The user lacks a privilege, or row-level security can hide rows from it.",
             "Run the `GRANT`, `ALTER TABLE` or `CREATE POLICY` of the message. Millrace continues by itself."),
         new Code(

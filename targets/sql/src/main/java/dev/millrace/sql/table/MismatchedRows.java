@@ -39,6 +39,10 @@ public final class MismatchedRows {
             + CONDITION);
   }
 
+  public boolean isIndexedIn(String table) {
+    return indexed.contains(table);
+  }
+
   /** A cheap SQL condition that holds unless the table certainly has no such row. */
   public String mayExistIn(String table) {
     // The order makes the server use the index even before it has statistics.

@@ -24,7 +24,7 @@ public final class SqliteCodes implements CodeSection {
             "End its transaction."),
         new Code(
             "MR-SQLITE-FULL",
-            Reaction.RETRIES,
+            Reaction.AWAITS_PERSON,
             "The disk is full.",
             "Free space. Millrace continues by itself."),
         new Code(

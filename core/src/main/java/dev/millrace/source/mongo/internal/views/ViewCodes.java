@@ -67,7 +67,7 @@ public final class ViewCodes implements CodeSection {
             "Run `db.VIEW.find().itcount()` in mongosh, and correct the view or the document."),
         new Code(
             "MR-VIEW-DISK",
-            Reaction.RETRIES,
+            Reaction.AWAITS_PERSON,
             "Millrace cannot write the temporary file with its copy of a view's rows.",
             "Free space, or choose another folder with `JAVA_OPTS=-Djava.io.tmpdir=FOLDER`."),
         new Code(

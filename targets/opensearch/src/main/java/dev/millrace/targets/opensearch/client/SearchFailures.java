@@ -40,9 +40,11 @@ public final class SearchFailures {
           "%s refuses the login (%s): %s"
               .formatted(cluster.name(), error.withStatus(), loginAdvice(cluster.login())));
     }
+    if (error.isDiskFull()) {
+      return Failure.transientFailure("MR-SEARCH-FULL", failed + ": a disk is nearly full", null);
+    }
     if (error.isBusy()) {
-      return Failure.transientFailure(
-          "MR-SEARCH-BUSY", failed + ": it is overloaded, or a disk is nearly full", null);
+      return Failure.transientFailure("MR-SEARCH-BUSY", failed + ": it is overloaded", null);
     }
     return switch (error.type()) {
       case "security_exception" ->

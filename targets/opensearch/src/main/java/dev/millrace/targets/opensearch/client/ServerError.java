@@ -58,6 +58,12 @@ public record ServerError(int status, JsonNode error) {
         || type().equals("index_create_block_exception");
   }
 
+  /** The only block with the status 429 is the one that a disk at the flood stage causes. */
+  public boolean isDiskFull() {
+    return (status == 429 && type().equals("cluster_block_exception"))
+        || type().equals("index_create_block_exception");
+  }
+
   /** Whether the request would be too large even for an idle server. */
   public boolean isTooLarge() {
     Matcher sizes = SIZE_AND_LIMIT.matcher(status == 429 ? reason() : "");

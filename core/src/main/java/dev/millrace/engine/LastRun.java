@@ -1,0 +1,14 @@
+package dev.millrace.engine;
+
+import dev.millrace.internal.Unlisted;
+import dev.millrace.model.Namespace;
+import dev.millrace.model.Term;
+import java.util.Map;
+
+/**
+ * What a run knew of its target when it ended. It stays true while the pipeline does not run,
+ * unless a command changes the target.
+ */
+@Unlisted
+public record LastRun(
+    Term term, CopyView copy, long deadLetters, Map<Namespace, Map<String, Long>> missingValues) {}

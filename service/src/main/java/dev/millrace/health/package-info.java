@@ -1,0 +1,6 @@
+/**
+ * What an instance knows of a pipeline's health beside the running pipeline: the records that are
+ * stored, and the health checks that have failed. {@code http.PipelineHealth} turns all of it into
+ * the verdict.
+ */
+package dev.millrace.health;

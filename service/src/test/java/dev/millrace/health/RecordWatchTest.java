@@ -1,0 +1,205 @@
+package dev.millrace.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.engine.PipelineState;
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.Failure;
+import dev.millrace.model.Namespace;
+import dev.millrace.model.Position;
+import dev.millrace.model.Term;
+import dev.millrace.verify.RowId;
+import dev.millrace.verify.record.VerifyRecord;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.bson.BsonInt32;
+import org.bson.BsonValue;
+import org.junit.jupiter.api.Test;
+
+class RecordWatchTest {
+  private static final Namespace ORDERS = new Namespace("shop", "orders");
+  private static final Duration HOURS = Duration.ofHours(2);
+
+  private final Queue<Runnable> work = new ArrayDeque<>();
+  private final Servers servers = new Servers();
+  private PipelineState state = new PipelineState.Running(new Term(1));
+  private long runs = 1;
+  private long changes;
+  private boolean isShortOfOplog;
+  private long nanos;
+  private final RecordWatch watch =
+      new RecordWatch(
+          () -> new PipelineMoment(state, runs, changes, isShortOfOplog),
+          servers,
+          work::add,
+          () -> nanos,
+          servers);
+
+  private static final class Servers implements RecordReader, RecordWatch.Listener {
+    int readings;
+    int failures;
+    boolean isDown;
+    boolean refusesWrites;
+    Map<String, Long> missing = Map.of();
+    VerifyRecord stored = VerifyRecord.NONE;
+    Set<RowId> equal = Set.of();
+    Runnable duringRecheck = () -> {};
+
+    @Override
+    public Reading read(boolean isRunning) {
+      readings++;
+      failIf(isDown);
+      Checkpoint checkpoint =
+          new Checkpoint(Position.of("8200000001000000012B0229296E04"), new Term(1), "", "", "");
+      return new Reading(
+          new StoredRecords(Optional.of(checkpoint), OptionalLong.empty(), Map.of(ORDERS, missing)),
+          stored,
+          true);
+    }
+
+    @Override
+    public Set<RowId> resolved(Map<RowId, BsonValue> rows) {
+      Runnable once = duringRecheck;
+      duringRecheck = () -> {};
+      once.run();
+      return equal;
+    }
+
+    @Override
+    public void save(VerifyRecord record) {
+      failIf(refusesWrites);
+      stored = record;
+    }
+
+    private static void failIf(boolean fails) {
+      if (fails) {
+        throw Failure.transientFailure("MR-POSTGRES-AWAY", "down", null);
+      }
+    }
+
+    @Override
+    public void found(StoredRecords records, PipelineMoment began) {}
+
+    @Override
+    public void failed() {
+      failures++;
+    }
+  }
+
+  private static RowId row(int id) {
+    return new RowId(ORDERS, "" + id);
+  }
+
+  private static VerifyRecord differs(int id) {
+    return VerifyRecord.ofRows(Map.of(row(id), new BsonInt32(id)));
+  }
+
+  private void finish(CompletableFuture<Void> reading) {
+    while (!work.isEmpty()) {
+      work.remove().run();
+    }
+    assertThat(reading).isCompleted();
+  }
+
+  /** Returns whether the watch reads if it is asked after this time. */
+  private boolean readsAfter(Duration time) {
+    int before = servers.readings;
+    nanos += time.toNanos();
+    finish(watch.readIfDue());
+    return servers.readings > before;
+  }
+
+  @Test
+  void readsAWellPipelineOnceForEachRun() {
+    assertThat(watch.isAwaited()).isTrue();
+    assertThat(readsAfter(Duration.ZERO)).isTrue();
+    assertThat(watch.isAwaited()).isFalse();
+
+    changes++;
+    assertThat(readsAfter(HOURS)).isFalse();
+    runs++;
+    assertThat(readsAfter(HOURS)).isTrue();
+    assertThat(readsAfter(HOURS)).isFalse();
+  }
+
+  @Test
+  void countsMissingValuesAgainAfterChangesButLetsAnIdleServerSleep() {
+    servers.missing = Map.of("total", 1L);
+    assertThat(readsAfter(Duration.ZERO)).isTrue();
+    assertThat(readsAfter(HOURS)).as("the count may have missed the last change").isTrue();
+    assertThat(readsAfter(HOURS)).isFalse();
+
+    changes++;
+    assertThat(readsAfter(Duration.ZERO)).isTrue();
+    changes++;
+    assertThat(readsAfter(RecordWatch.PAUSE.dividedBy(2))).isFalse();
+    assertThat(readsAfter(RecordWatch.PAUSE)).isTrue();
+  }
+
+  @Test
+  void leavesAStoppedPipelineAloneUnlessItsPositionIsInDanger() {
+    servers.missing = Map.of("total", 1L);
+    readsAfter(Duration.ZERO);
+    state = new PipelineState.Ended();
+    servers.isDown = true;
+    finish(watch.read());
+    assertThat(readsAfter(HOURS)).isFalse();
+
+    isShortOfOplog = true;
+    assertThat(readsAfter(Duration.ZERO)).isTrue();
+    assertThat(readsAfter(RecordWatch.PAUSE_WHILE_STOPPED.dividedBy(2))).isFalse();
+  }
+
+  @Test
+  void triesAgainWithGrowingPausesAndHoldsUpNoVerdict() {
+    servers.isDown = true;
+    assertThat(readsAfter(Duration.ZERO)).isTrue();
+    assertThat(watch.isAwaited()).isFalse();
+    assertThat(servers.failures).isOne();
+
+    assertThat(readsAfter(RecordWatch.PAUSE.multipliedBy(2))).isTrue();
+    assertThat(readsAfter(RecordWatch.PAUSE.multipliedBy(2))).isFalse();
+    assertThat(readsAfter(RecordWatch.PAUSE.multipliedBy(2))).isTrue();
+  }
+
+  @Test
+  void keepsAFindingThatItCannotStoreAndStoresItLater() {
+    servers.refusesWrites = true;
+    finish(watch.add(differs(1)));
+    assertThat(watch.verified().notedRows()).containsOnlyKeys(row(1));
+
+    servers.refusesWrites = false;
+    assertThat(readsAfter(HOURS)).isTrue();
+    assertThat(servers.stored.notedRows()).containsOnlyKeys(row(1));
+  }
+
+  @Test
+  void aRecheckLosesNoFindingThatArrivesMeanwhile() {
+    servers.equal = Set.of(row(1));
+    servers.duringRecheck = () -> assertThat(watch.add(differs(2))).isNotDone();
+    finish(watch.add(differs(1)));
+
+    assertThat(watch.verified().notedRows()).containsOnlyKeys(row(2));
+    assertThat(servers.stored).isEqualTo(watch.verified());
+  }
+
+  @Test
+  void aFollowerShowsAndReadsNothingUntilItLeadsAgain() {
+    finish(watch.add(differs(1)));
+    state = new PipelineState.Waiting("");
+    assertThat(readsAfter(HOURS)).isFalse();
+    assertThat(watch.verified()).isEqualTo(VerifyRecord.NONE);
+
+    servers.stored = differs(2);
+    state = new PipelineState.Running(new Term(3));
+    assertThat(watch.isAwaited()).isTrue();
+    assertThat(readsAfter(Duration.ZERO)).isTrue();
+    assertThat(watch.verified().notedRows()).containsOnlyKeys(row(2));
+  }
+}

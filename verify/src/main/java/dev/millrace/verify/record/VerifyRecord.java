@@ -1,0 +1,202 @@
+package dev.millrace.verify.record;
+
+import dev.millrace.model.CollectionCopy;
+import dev.millrace.model.CopyState;
+import dev.millrace.model.Namespace;
+import dev.millrace.table.MissingValues;
+import dev.millrace.verify.Findings;
+import dev.millrace.verify.RowId;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import org.bson.BsonDocument;
+import org.bson.BsonValue;
+
+/**
+ * What {@code verify} has found wrong, by collection. A finding is dropped only on evidence: a
+ * later comparison of the collection, a recheck of the row, or a new snapshot.
+ *
+ * @param collections the record of one comparison also has those in which it has found nothing
+ */
+public record VerifyRecord(Map<Namespace, Found> collections) {
+  public static final VerifyRecord NONE = new VerifyRecord(Map.of());
+
+  /** With {@link #LONGEST_ID}, this keeps the stored text and a request below half a megabyte. */
+  private static final int MAX_NOTED = 300;
+
+  private static final int LONGEST_ID = 300;
+
+  /**
+   * The findings in one collection.
+   *
+   * @param noted the {@code _id}s of some rows that differ, by their keys. They can be checked
+   *     again
+   * @param unnoted how many further rows differ
+   * @param missingValues the values that queries miss, by field
+   * @param isWhole whether the whole collection was compared, so that earlier findings are outdated
+   * @param snapshot identifies the snapshot that had filled the table; empty until it is looked up
+   */
+  public record Found(
+      Map<String, BsonValue> noted,
+      long unnoted,
+      Map<String, Long> missingValues,
+      boolean isWhole,
+      Optional<String> snapshot) {
+    public long rows() {
+      return noted.size() + unnoted;
+    }
+
+    private boolean isEmpty() {
+      return rows() == 0 && missingValues.isEmpty();
+    }
+
+    private Found then(Found later) {
+      if (later.isWhole) {
+        return later;
+      }
+      Map<String, BsonValue> both = new LinkedHashMap<>(noted);
+      later.noted.entrySet().stream()
+          .limit(Math.max(0, MAX_NOTED - noted.size()))
+          .forEach(it -> both.put(it.getKey(), it.getValue()));
+      // The later rows may be among those that were only counted.
+      long rows = Math.max(rows(), later.rows());
+      return new Found(both, Math.max(0, rows - both.size()), missingValues, isWhole, snapshot);
+    }
+  }
+
+  public VerifyRecord {
+    collections = Collections.unmodifiableMap(new TreeMap<>(collections));
+  }
+
+  public static VerifyRecord of(Findings found) {
+    Map<RowId, BsonValue> rows = new LinkedHashMap<>();
+    found.differing().forEach((row, it) -> rows.put(row, it.id()));
+    return of(found, rows);
+  }
+
+  /** The record of a comparison whose differences were all repaired. */
+  public static VerifyRecord ofRepaired(Findings found) {
+    return of(found, Map.of());
+  }
+
+  private static VerifyRecord of(Findings found, Map<RowId, BsonValue> rows) {
+    Map<Namespace, Found> all = new HashMap<>(ofRows(rows).collections);
+    for (Namespace name : found.complete() ? found.compared() : Set.<Namespace>of()) {
+      Optional<Found> its = Optional.ofNullable(all.get(name));
+      all.put(
+          name,
+          new Found(
+              its.map(Found::noted).orElse(Map.of()),
+              its.map(Found::unnoted).orElse(0L),
+              found.missingValues().getOrDefault(name, Map.of()),
+              true,
+              Optional.empty()));
+    }
+    return new VerifyRecord(all);
+  }
+
+  /** The record of a comparison of single documents, of which these differ. */
+  public static VerifyRecord ofRows(Map<RowId, BsonValue> rows) {
+    Map<Namespace, Map<String, BsonValue>> noted = new HashMap<>();
+    Map<Namespace, Long> unnoted = new HashMap<>();
+    int room = MAX_NOTED;
+    for (Map.Entry<RowId, BsonValue> row : rows.entrySet()) {
+      Namespace name = row.getKey().namespace();
+      Map<String, BsonValue> its = noted.computeIfAbsent(name, any -> new LinkedHashMap<>());
+      if (room > 0 && isShort(row.getKey().key(), row.getValue())) {
+        room--;
+        its.put(row.getKey().key(), row.getValue());
+      } else {
+        unnoted.merge(name, 1L, Long::sum);
+      }
+    }
+    Map<Namespace, Found> all = new HashMap<>();
+    noted.forEach((name, its) ->
+        all.put(
+            name,
+            new Found(its, unnoted.getOrDefault(name, 0L), Map.of(), false, Optional.empty())));
+    return new VerifyRecord(all);
+  }
+
+  private static boolean isShort(String key, BsonValue id) {
+    return key.length() <= LONGEST_ID && new BsonDocument("", id).toJson().length() <= LONGEST_ID;
+  }
+
+  /** Adds the result of a later comparison. */
+  public VerifyRecord then(VerifyRecord later) {
+    Map<Namespace, Found> all = new HashMap<>(collections);
+    later.collections.forEach((name, it) -> all.merge(name, it, Found::then));
+    return new VerifyRecord(all).changed((name, it) -> it);
+  }
+
+  /**
+   * Drops what a new snapshot has made outdated. The noted rows stay until they are checked again,
+   * because a snapshot can keep rows that have no document.
+   */
+  public VerifyRecord after(CopyState snapshots) {
+    return changed((name, it) -> {
+      CollectionCopy copy = snapshots.collections().get(name);
+      Optional<String> now = Optional.of(copy == null ? "" : copy.generation().id());
+      return it.snapshot.isEmpty() || it.snapshot.equals(now)
+          ? new Found(it.noted, it.unnoted, it.missingValues, it.isWhole, now)
+          : new Found(it.noted, 0, Map.of(), it.isWhole, now);
+    });
+  }
+
+  /** Drops the missing values that the target counts itself, because that count stays current. */
+  public VerifyRecord withoutCounted(Map<Namespace, Map<String, Long>> counted) {
+    return changed((name, it) -> {
+      MissingValues ofTarget = new MissingValues();
+      ofTarget.addAll(name, counted.getOrDefault(name, Map.of()));
+      Map<String, Long> covered = MissingValues.byField(ofTarget.of(name));
+      Map<String, Long> found = MissingValues.byField(it.missingValues);
+      Map<String, Long> left = new TreeMap<>(it.missingValues);
+      left.keySet()
+          .removeIf(key -> {
+            String field = MissingValues.shown(key);
+            return covered.getOrDefault(field, 0L) >= found.getOrDefault(field, 1L);
+          });
+      return new Found(it.noted, it.unnoted, left, it.isWhole, it.snapshot);
+    });
+  }
+
+  public VerifyRecord without(Set<RowId> resolved) {
+    return changed((name, it) -> {
+      Map<String, BsonValue> left = new LinkedHashMap<>(it.noted);
+      left.keySet().removeIf(key -> resolved.contains(new RowId(name, key)));
+      return new Found(left, it.unnoted, it.missingValues, it.isWhole, it.snapshot);
+    });
+  }
+
+  private VerifyRecord changed(BiFunction<Namespace, Found, Found> change) {
+    Map<Namespace, Found> all = new HashMap<>(collections);
+    all.replaceAll(change);
+    all.values().removeIf(Found::isEmpty);
+    return new VerifyRecord(all);
+  }
+
+  /** The rows that can be checked again. */
+  public Map<RowId, BsonValue> notedRows() {
+    Map<RowId, BsonValue> rows = new LinkedHashMap<>();
+    collections.forEach(
+        (name, it) -> it.noted.forEach((key, id) -> rows.put(new RowId(name, key), id)));
+    return rows;
+  }
+
+  /** How many rows differ in each collection that has such rows. */
+  public Map<Namespace, Long> differingRows() {
+    Map<Namespace, Long> rows = new TreeMap<>();
+    collections.forEach((name, it) -> rows.put(name, it.rows()));
+    rows.values().removeIf(it -> it == 0);
+    return rows;
+  }
+
+  public boolean isEmpty() {
+    return collections.isEmpty();
+  }
+}

@@ -1,0 +1,2 @@
+/** What {@code verify} has found in a target, kept until it is no longer true. */
+package dev.millrace.verify.record;
