@@ -8,7 +8,13 @@ import java.util.Map;
 /**
  * What a run knew of its target when it ended. It stays true while the pipeline does not run,
  * unless a command changes the target.
+ *
+ * @param number as {@link Supervisor#runs} counts
  */
 @Unlisted
 public record LastRun(
-    Term term, CopyView copy, long deadLetters, Map<Namespace, Map<String, Long>> missingValues) {}
+    long number,
+    Term term,
+    CopyView copy,
+    long deadLetters,
+    Map<Namespace, Map<String, Long>> missingValues) {}

@@ -84,7 +84,12 @@ final class StatusPublisher {
   void endRun(Pipeline run, boolean keepsView) {
     Sink sink = run.opened().sink();
     LastRun ended =
-        new LastRun(run.opened().term(), run.copy(), sink.deadLetters(), sink.missingValues());
+        new LastRun(
+            status.runs(),
+            run.opened().term(),
+            run.copy(),
+            sink.deadLetters(),
+            sink.missingValues());
     status = status.afterRun(keepsView ? ended.copy() : CopyView.NONE, ended);
   }
 

@@ -111,6 +111,15 @@ public interface TableView extends AutoCloseable {
     return Map.of();
   }
 
+  /**
+   * Whether the target's sink counts the missing values of all rows, and not only of those that it
+   * has written. Otherwise Millrace stores the sink's counts for the tables that {@link
+   * #countMissingValuesQuickly} leaves out.
+   */
+  default boolean sinkCountsOlderRows() {
+    return false;
+  }
+
   /** Returns the {@link UnexpectedNames#lines} for these collections. Reads no rows. */
   default List<String> unexpectedNames(Predicate<Namespace> collections) {
     return List.of();

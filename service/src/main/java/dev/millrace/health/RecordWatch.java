@@ -2,27 +2,27 @@ package dev.millrace.health;
 
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
-import dev.millrace.model.Checkpoint;
-import dev.millrace.verify.RowId;
+import dev.millrace.health.WatchedPipeline.Moment;
+import dev.millrace.model.Namespace;
 import dev.millrace.verify.record.VerifyRecord;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
-import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Keeps what is stored about one pipeline in memory, so that the verdict has it after a restart and
- * while the pipeline does not run. It also stores what {@code verify} has found. Thread-safe.
+ * while the pipeline does not run. It also reviews the {@link KeptFindings}. Thread-safe.
  *
- * <p>It has no timer, and reads only for a reason: see {@link #isDue}. So it lets the server of an
- * idle pipeline sleep, and leaves the target of a stopped one alone.
+ * <p>It reads only for a reason: see {@link #isDue}. So it lets the server of an idle pipeline
+ * sleep, and leaves the target of a stopped one alone.
  */
 public final class RecordWatch {
   private static final Logger LOG = LoggerFactory.getLogger(RecordWatch.class);
@@ -34,18 +34,13 @@ public final class RecordWatch {
   /** The minimum pause after a reading, as a multiple of the time that it took. */
   private static final int PAUSE_FACTOR = 20;
 
-  private final Supplier<PipelineMoment> pipeline;
+  private final WatchedPipeline pipeline;
   private final RecordReader reader;
+  private final KeptFindings kept;
   private final Executor threads;
   private final LongSupplier nanos;
-  private final Listener listener;
 
   private @Nullable Known known;
-  private VerifyRecord verified = VerifyRecord.NONE;
-
-  /** Whether {@link #verified} is newer than the stored record. */
-  private boolean isUnsaved;
-
   private @Nullable Attempt last;
 
   /** Completes when the running reading ends; null if none runs. */
@@ -54,34 +49,22 @@ public final class RecordWatch {
   /** A request that has arrived during a reading, which may have read too early for it. */
   private @Nullable CompletableFuture<Void> next;
 
-  /** Runs on the reading thread. */
-  interface Listener {
-    void found(StoredRecords records, PipelineMoment began);
-
-    void failed();
-  }
-
   /** Records, and the moment at which their reading began. */
-  record Known(StoredRecords records, PipelineMoment began) {}
+  record Known(StoredRecords records, Moment began) {}
 
   /**
    * @param errors how many readings in a row have failed
    * @param wasQuiet whether the target had stored no change since the reading before
    */
   private record Attempt(
-      PipelineMoment began, long tookNanos, long endedNanos, int errors, boolean wasQuiet) {}
+      Moment began, long tookNanos, long endedNanos, int errors, boolean wasQuiet) {}
 
-  RecordWatch(
-      Supplier<PipelineMoment> pipeline,
-      RecordReader reader,
-      Executor threads,
-      LongSupplier nanos,
-      Listener listener) {
+  RecordWatch(WatchedPipeline pipeline, RecordReader reader, Executor threads, LongSupplier nanos) {
     this.pipeline = pipeline;
     this.reader = reader;
+    this.kept = new KeptFindings(reader);
     this.threads = threads;
     this.nanos = nanos;
-    this.listener = listener;
   }
 
   /**
@@ -90,38 +73,22 @@ public final class RecordWatch {
    */
   public static RecordWatch of(
       Supervisor pipeline, RecordReader reader, Executor threads, Runnable afterError) {
-    Listener listener =
-        new Listener() {
-          @Override
-          public void found(StoredRecords records, PipelineMoment began) {
-            if (!began.isRunning() && began.runs() == pipeline.runs()) {
-              pipeline.foundInStore(records.checkpoint().map(Checkpoint::position));
-            }
-          }
-
-          @Override
-          public void failed() {
-            if (PipelineMoment.of(pipeline).isRunning()) {
-              afterError.run();
-            }
-          }
-        };
     return new RecordWatch(
-        () -> PipelineMoment.of(pipeline), reader, threads, System::nanoTime, listener);
+        WatchedPipeline.of(pipeline, afterError), reader, threads, System::nanoTime);
   }
 
   /** Empty before the first reading, and on a follower. */
   synchronized Optional<Known> known() {
-    return Optional.ofNullable(known).filter(any -> !pipeline.get().isElsewhere());
+    return Optional.ofNullable(known).filter(any -> !pipeline.now().isElsewhere());
   }
 
-  public synchronized VerifyRecord verified() {
-    return pipeline.get().isElsewhere() ? VerifyRecord.NONE : verified;
+  public VerifyRecord verified() {
+    return pipeline.now().isElsewhere() ? VerifyRecord.NONE : kept.findings();
   }
 
   /** Whether the pipeline runs, but its records have not been read since it took its term. */
   public synchronized boolean isAwaited() {
-    PipelineMoment now = pipeline.get();
+    Moment now = pipeline.now();
     Known read = known;
     Attempt before = last;
     return now.isRunning()
@@ -131,8 +98,7 @@ public final class RecordWatch {
 
   /** Adds the result of a comparison, and stores it. */
   public synchronized CompletableFuture<Void> add(VerifyRecord result) {
-    verified = verified.then(result);
-    isUnsaved = true;
+    kept.add(result);
     return read();
   }
 
@@ -142,12 +108,12 @@ public final class RecordWatch {
     if (current != null) {
       return current;
     }
-    return isDue(pipeline.get()) ? read() : CompletableFuture.completedFuture(null);
+    return isDue(pipeline.now()) ? read() : CompletableFuture.completedFuture(null);
   }
 
   /** Reads now, because a command may have changed the records, or a person asks. */
   public synchronized CompletableFuture<Void> read() {
-    if (pipeline.get().isElsewhere()) {
+    if (pipeline.now().isElsewhere()) {
       return CompletableFuture.completedFuture(null);
     }
     CompletableFuture<Void> shown = next == null ? new CompletableFuture<>() : next;
@@ -159,10 +125,17 @@ public final class RecordWatch {
     return shown;
   }
 
-  private boolean isDue(PipelineMoment now) {
+  private boolean isDue(Moment now) {
     Attempt before = last;
     if (before == null || isAwaited()) {
       return !(now.state() instanceof PipelineState.Starting);
+    }
+    Known read = known;
+    Set<Namespace> toStore =
+        read == null || !now.isRunning() ? Set.of() : uncounted(read.records()).keySet();
+    if (before.errors() == 0 && !kept.stored().collections().keySet().containsAll(toStore)) {
+      // A kill must not erase the first sign of such values.
+      return true;
     }
     long waited = nanos.getAsLong() - before.endedNanos();
     if (waited < pauseAfter(before)) {
@@ -170,13 +143,13 @@ public final class RecordWatch {
     }
     if (!now.isRunning()) {
       // A command on another machine may have removed the position that is said to be in danger.
-      return known == null || (now.isShortOfOplog() && waited >= PAUSE_WHILE_STOPPED.toNanos());
+      return read == null || (now.isShortOfOplog() && waited >= PAUSE_WHILE_STOPPED.toNanos());
     }
     if (before.errors() > 0 || now.runs() != before.began().runs()) {
       return true;
     }
     // Any change can be the cure. One more reading follows the last, which may not have seen it.
-    boolean hasTrouble = !verified.isEmpty() || (known != null && known.records().lacksValues());
+    boolean hasTrouble = !kept.stored().isEmpty() || (read != null && read.records().lacksValues());
     return hasTrouble && (now.changes() != before.began().changes() || !before.wasQuiet());
   }
 
@@ -188,7 +161,7 @@ public final class RecordWatch {
   }
 
   private void attempt(CompletableFuture<Void> shown) {
-    PipelineMoment began = pipeline.get();
+    Moment began = pipeline.now();
     long beganNanos = nanos.getAsLong();
     boolean hasWorked = false;
     try {
@@ -197,50 +170,39 @@ public final class RecordWatch {
     } catch (RuntimeException e) {
       // The pipeline reports a server that fails, and so does the health check.
       LOG.debug("cannot read or store the pipeline's records", e);
-      listener.failed();
+      pipeline.failed();
     } finally {
       ended(began, beganNanos, hasWorked);
       shown.complete(null);
     }
   }
 
-  private void review(PipelineMoment began) {
+  private void review(Moment began) {
     RecordReader.Reading reading = reader.read(began.isRunning());
-    listener.found(reading.records(), began);
-    VerifyRecord before = show(reading, began);
-    // Store new findings first, because the recheck also needs the source.
-    saveIfChanged(reading.verified(), before);
-    Map<RowId, BsonValue> noted = before.notedRows();
-    VerifyRecord after = noted.isEmpty() ? before : before.without(reader.resolved(noted));
-    saveIfChanged(before, after);
-    synchronized (this) {
-      // A comparison that has ended meanwhile knows better, and has asked for the next reading.
-      if (verified.equals(before)) {
-        verified = after;
-        isUnsaved &= !reading.canKeepVerified();
-      }
-    }
+    pipeline.found(reading.records(), began);
+    VerifyRecord adopted = show(reading, began);
+    kept.review(adopted, reading, began.isRunning() ? uncounted(reading.records()) : Map.of());
   }
 
-  private void saveIfChanged(VerifyRecord stored, VerifyRecord now) {
-    if (!now.equals(stored)) {
-      reader.save(now);
-    }
+  private synchronized VerifyRecord show(RecordReader.Reading reading, Moment began) {
+    Known before = known;
+    known = new Known(reading.records(), began);
+    return kept.adopt(
+        reading,
+        before != null
+            && began.isRunning()
+            && before.began().isRunning()
+            && before.began().runs() == began.runs());
   }
 
-  private synchronized VerifyRecord show(RecordReader.Reading reading, PipelineMoment began) {
-    StoredRecords records = reading.records();
-    known = new Known(records, began);
-    VerifyRecord found = isUnsaved ? verified : reading.verified();
-    verified =
-        records
-            .checkpoint()
-            .map(it -> found.after(it.copy()).withoutCounted(records.missingValues()))
-            .orElse(VerifyRecord.NONE);
-    return verified;
+  /** The missing values of this run that no later start could count. */
+  private Map<Namespace, Map<String, Long>> uncounted(StoredRecords records) {
+    Map<Namespace, Map<String, Long>> counts = new HashMap<>(pipeline.missingValues());
+    counts.keySet().removeIf(records::canCount);
+    return counts;
   }
 
-  private synchronized void ended(PipelineMoment began, long beganNanos, boolean hasWorked) {
+  private synchronized void ended(Moment began, long beganNanos, boolean hasWorked) {
     Attempt before = last;
     long now = nanos.getAsLong();
     last =

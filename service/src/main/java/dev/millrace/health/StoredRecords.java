@@ -18,11 +18,18 @@ import java.util.TreeMap;
  * @param checkpoint empty if the pipeline never ran, or was removed
  * @param deadLetters empty if they were not counted
  * @param missingValues has each collection that the target could count, also if it lacks nothing
+ * @param isCountedBySink whether each run counts the missing values of older rows itself
  */
 public record StoredRecords(
     Optional<Checkpoint> checkpoint,
     OptionalLong deadLetters,
-    Map<Namespace, Map<String, Long>> missingValues) {
+    Map<Namespace, Map<String, Long>> missingValues,
+    boolean isCountedBySink) {
+
+  /** Whether a later start can find out which values the collection's columns lack. */
+  boolean canCount(Namespace collection) {
+    return isCountedBySink || missingValues.containsKey(collection);
+  }
 
   boolean lacksValues() {
     return missingValues.values().stream().anyMatch(it -> !it.isEmpty());

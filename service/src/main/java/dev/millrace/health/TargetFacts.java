@@ -18,8 +18,10 @@ import java.util.OptionalLong;
  * @param watch empty for a job, which ends when its pipeline does
  */
 public record TargetFacts(Supervisor pipeline, Optional<RecordWatch> watch) {
+  /** A run ends a moment before the state does. */
   private boolean isRunning() {
-    return pipeline.state() instanceof PipelineState.Running;
+    return pipeline.state() instanceof PipelineState.Running
+        && pipeline.lastRun().filter(it -> it.number() == pipeline.runs()).isEmpty();
   }
 
   private Optional<StoredRecords> anyReading() {

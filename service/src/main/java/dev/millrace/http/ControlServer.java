@@ -162,16 +162,12 @@ public final class ControlServer implements AutoCloseable {
         context, pipelines.stream().map(it -> Views.pipeline(it, all, instance, shown)).toList());
   }
 
-  /**
-   * Waits for the readings that a person has asked for, and for the first one of a run. Any other
-   * counts from the next request on.
-   */
+  /** Waits for the readings that a person has asked for, or else for the first one of each run. */
   private void readRecords(boolean isForced) {
     List<CompletableFuture<Void>> awaited = new ArrayList<>();
     for (PipelineHandle one : pipelines) {
-      CompletableFuture<Void> reading = one.readRecords(isForced);
       if (isForced || one.awaitsRecords()) {
-        awaited.add(reading);
+        awaited.add(one.readRecords(isForced));
       }
     }
     CompletableFuture.allOf(awaited.toArray(CompletableFuture<?>[]::new))

@@ -33,15 +33,9 @@ class RecordWatchTest {
   private long changes;
   private boolean isShortOfOplog;
   private long nanos;
-  private final RecordWatch watch =
-      new RecordWatch(
-          () -> new PipelineMoment(state, runs, changes, isShortOfOplog),
-          servers,
-          work::add,
-          () -> nanos,
-          servers);
+  private final RecordWatch watch = new RecordWatch(servers, servers, work::add, () -> nanos);
 
-  private static final class Servers implements RecordReader, RecordWatch.Listener {
+  private final class Servers implements RecordReader, WatchedPipeline {
     int readings;
     int failures;
     boolean isDown;
@@ -49,6 +43,7 @@ class RecordWatchTest {
     Map<String, Long> missing = Map.of();
     VerifyRecord stored = VerifyRecord.NONE;
     Set<RowId> equal = Set.of();
+    Map<Namespace, Map<String, Long>> ofRun = Map.of();
     Runnable duringRecheck = () -> {};
 
     @Override
@@ -58,7 +53,8 @@ class RecordWatchTest {
       Checkpoint checkpoint =
           new Checkpoint(Position.of("8200000001000000012B0229296E04"), new Term(1), "", "", "");
       return new Reading(
-          new StoredRecords(Optional.of(checkpoint), OptionalLong.empty(), Map.of(ORDERS, missing)),
+          new StoredRecords(
+              Optional.of(checkpoint), OptionalLong.empty(), Map.of(ORDERS, missing), false),
           stored,
           true);
     }
@@ -84,7 +80,17 @@ class RecordWatchTest {
     }
 
     @Override
-    public void found(StoredRecords records, PipelineMoment began) {}
+    public void found(StoredRecords records, Moment began) {}
+
+    @Override
+    public Moment now() {
+      return new Moment(state, runs, changes, isShortOfOplog);
+    }
+
+    @Override
+    public Map<Namespace, Map<String, Long>> missingValues() {
+      return ofRun;
+    }
 
     @Override
     public void failed() {
@@ -143,6 +149,30 @@ class RecordWatchTest {
   }
 
   @Test
+  void storesTheMissingValuesOfATableThatCannotBeCountedForTheNextRun() {
+    Namespace large = new Namespace("shop", "large");
+    readsAfter(Duration.ZERO);
+    servers.ofRun = Map.of(ORDERS, Map.of("zip", 1L), large, Map.of("total", 2L));
+    assertThat(readsAfter(Duration.ZERO)).isTrue();
+    assertThat(readsAfter(Duration.ZERO)).isFalse();
+    assertThat(servers.stored.collections()).containsOnlyKeys(large);
+
+    servers.ofRun = Map.of();
+    changes++;
+    readsAfter(HOURS);
+    assertThat(servers.stored).as("the documents were corrected").isEqualTo(VerifyRecord.NONE);
+
+    servers.ofRun = Map.of(large, Map.of("total", 3L));
+    readsAfter(HOURS);
+    servers.ofRun = Map.of();
+    runs++;
+    readsAfter(HOURS);
+    assertThat(watch.verified().collections())
+        .hasEntrySatisfying(
+            large, it -> assertThat(it.missingValues()).isEqualTo(Map.of("total", 3L)));
+  }
+
+  @Test
   void leavesAStoppedPipelineAloneUnlessItsPositionIsInDanger() {
     servers.missing = Map.of("total", 1L);
     readsAfter(Duration.ZERO);
@@ -198,6 +228,7 @@ class RecordWatchTest {
 
     servers.stored = differs(2);
     state = new PipelineState.Running(new Term(3));
+    runs++;
     assertThat(watch.isAwaited()).isTrue();
     assertThat(readsAfter(Duration.ZERO)).isTrue();
     assertThat(watch.verified().notedRows()).containsOnlyKeys(row(2));

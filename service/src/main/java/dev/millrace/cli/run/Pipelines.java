@@ -32,6 +32,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -65,6 +67,11 @@ final class Pipelines implements Reloader.PipelineControl {
 
   /** Completes, and is replaced, when a reload or a stop on request begins or ends. */
   private CompletableFuture<Void> change = new CompletableFuture<>();
+
+  /** Lets each pipeline decide whether to read its records, which costs no request. */
+  private final ScheduledExecutorService recordChecks =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().daemon().name("millrace-records").factory());
 
   private boolean changing;
   private boolean closed;
@@ -141,6 +148,10 @@ final class Pipelines implements Reloader.PipelineControl {
   /** Starts the initial pipelines. The lock keeps listeners from seeing an incomplete list. */
   synchronized void startAll(List<PipelineConfig> all, Wiring wiring) {
     all.forEach(it -> start(it, wiring));
+    if (acceptsStops) {
+      recordChecks.scheduleWithFixedDelay(
+          () -> handles.forEach(it -> it.readRecords(false)), 1, 1, TimeUnit.SECONDS);
+    }
   }
 
   @Override
@@ -405,6 +416,7 @@ final class Pipelines implements Reloader.PipelineControl {
     synchronized (this) {
       closed = true;
     }
+    recordChecks.shutdownNow();
     stopAll(supervisors);
   }
 }

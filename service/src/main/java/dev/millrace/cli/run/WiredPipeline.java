@@ -122,7 +122,7 @@ final class WiredPipeline implements LoginRotation.Rotated {
     supervisor.retryIf(this::isRotation);
     supervisor.start();
     audit.ifPresent(Audit::start);
-    // The servers are awake now. A later first reading could wake them again.
+    // Until the first reading, the verdict cannot be "well".
     records.ifPresent(it -> supervisor.begun().thenRun(it::readIfDue));
     rotation.start();
   }

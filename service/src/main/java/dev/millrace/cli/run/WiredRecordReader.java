@@ -10,6 +10,7 @@ import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.health.RecordReader;
 import dev.millrace.health.StoredRecords;
 import dev.millrace.model.Checkpoint;
+import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.internal.ScanLimiter;
 import dev.millrace.table.TableView;
@@ -54,10 +55,7 @@ record WiredRecordReader(
     }
     Optional<Checkpoint> checkpoint = stored.flatMap(Stored::checkpoint);
     return new Reading(
-        new StoredRecords(
-            checkpoint,
-            isRunning || stored.isEmpty() ? OptionalLong.empty() : deadLetters(),
-            checkpoint.map(this::missingValues).orElse(Map.of())),
+        records(checkpoint, isRunning || stored.isEmpty() ? OptionalLong.empty() : deadLetters()),
         Optional.ofNullable(texts.get(VerifyRecordJson.KEY))
             .flatMap(VerifyRecordJson::read)
             .orElse(VerifyRecord.NONE),
@@ -70,14 +68,19 @@ record WiredRecordReader(
     }
   }
 
-  private Map<Namespace, Map<String, Long>> missingValues(Checkpoint checkpoint) {
+  private StoredRecords records(Optional<Checkpoint> checkpoint, OptionalLong deadLetters) {
     PipelineConfig pipeline = config.get();
-    try (TableView tables = wiring.tablesIfAny(pipeline).orElse(null)) {
+    try (TableView tables = checkpoint.flatMap(any -> wiring.tablesIfAny(pipeline)).orElse(null)) {
       if (tables == null) {
-        return Map.of();
+        return new StoredRecords(checkpoint, deadLetters, Map.of(), true);
       }
-      return tables.countMissingValuesQuickly(
-          pipeline.source().scope(Set.of()).edited(checkpoint.copy().edits())::includes);
+      CopyState.Edits edits = checkpoint.orElseThrow().copy().edits();
+      return new StoredRecords(
+          checkpoint,
+          deadLetters,
+          tables.countMissingValuesQuickly(
+              pipeline.source().scope(Set.of()).edited(edits)::includes),
+          tables.sinkCountsOlderRows());
     }
   }
 

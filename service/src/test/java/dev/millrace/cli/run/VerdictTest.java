@@ -76,6 +76,19 @@ class VerdictTest {
         },
         it -> it.setTotal(1, 1)),
     MISSING_VALUE("queries miss 1 value", it -> it.setTotal(1, "free"), it -> it.setTotal(1, 1)),
+    MISSING_VALUE_OF_A_TABLE_THAT_CANNOT_BE_COUNTED(
+        "queries miss 1 value",
+        it -> {
+          it.makeOrdersLargeAndOld();
+          it.setTotal(1, "free");
+          await()
+              .ignoreExceptions()
+              .until(() -> it.query("SELECT state FROM millrace_audit").size() == 1);
+        },
+        it -> {
+          it.setTotal(1, 1);
+          assertThat(it.run("snapshot", "orders").code()).isZero();
+        }),
     VERIFY_OF_THE_PAGE(
         "verify has found a difference in 1 row",
         it -> {
@@ -183,6 +196,14 @@ class VerdictTest {
 
   private void setTotal(int id, Object total) {
     collection("orders").updateOne(Filters.eq(id), Updates.set("total", total));
+  }
+
+  /** Releases before 1.3.0 created no index for the rows that lack values. */
+  private void makeOrdersLargeAndOld() {
+    execute(
+        "DO $$BEGIN EXECUTE (SELECT 'DROP INDEX ' || indexname FROM pg_indexes WHERE tablename = 'orders' AND indexdef LIKE '%_mismatches%'); END$$");
+    execute(
+        "INSERT INTO orders (id, document, version) SELECT n, '{}', version FROM generate_series(100, 60000) n, orders WHERE id = '1'");
   }
 
   private Path file() {

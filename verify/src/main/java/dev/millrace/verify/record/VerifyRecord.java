@@ -165,6 +165,19 @@ public record VerifyRecord(Map<Namespace, Found> collections) {
     });
   }
 
+  /** Adds the missing values that a run has counted, unless they are known. */
+  public VerifyRecord withMissingValues(Map<Namespace, Map<String, Long>> counts) {
+    Map<Namespace, Found> all = new HashMap<>(collections);
+    counts.forEach((name, byField) -> {
+      Found it = all.getOrDefault(name, new Found(Map.of(), 0, Map.of(), false, Optional.empty()));
+      MissingValues both = new MissingValues();
+      both.addAll(name, byField);
+      both.raiseTo(name, it.missingValues);
+      all.put(name, new Found(it.noted, it.unnoted, both.of(name), it.isWhole, it.snapshot));
+    });
+    return new VerifyRecord(all);
+  }
+
   public VerifyRecord without(Set<RowId> resolved) {
     return changed((name, it) -> {
       Map<String, BsonValue> left = new LinkedHashMap<>(it.noted);

@@ -215,6 +215,11 @@ final class IcebergTableView implements TableView {
   }
 
   @Override
+  public boolean sinkCountsOlderRows() {
+    return true;
+  }
+
+  @Override
   public List<String> missingValues(Namespace namespace, RawValue document) {
     FieldValues values = format(namespace).map(RowFormat::values).orElse(null);
     if (values == null) {

@@ -1,0 +1,79 @@
+package dev.millrace.health;
+
+import dev.millrace.engine.LastRun;
+import dev.millrace.engine.PipelineState;
+import dev.millrace.engine.Supervisor;
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.Namespace;
+import dev.millrace.source.internal.oplog.OplogForecast;
+import java.util.Map;
+import java.util.Optional;
+
+/** A {@link RecordWatch}'s access to its pipeline. Thread-safe. */
+interface WatchedPipeline {
+  /**
+   * What a watch compares with the time of its last reading.
+   *
+   * @param runs how many runs have begun
+   * @param changes how many changes the target has stored
+   * @param isShortOfOplog whether the pipeline is stopped on request, and its position in danger
+   */
+  record Moment(PipelineState state, long runs, long changes, boolean isShortOfOplog) {
+    boolean isRunning() {
+      return state instanceof PipelineState.Running;
+    }
+
+    boolean isElsewhere() {
+      return state instanceof PipelineState.Waiting;
+    }
+  }
+
+  Moment now();
+
+  /** The missing values that the newest run has counted, also if it has ended. */
+  Map<Namespace, Map<String, Long>> missingValues();
+
+  /** Called after each reading. */
+  void found(StoredRecords records, Moment began);
+
+  /** Called after a reading has failed. */
+  void failed();
+
+  /**
+   * @param askServers finds out whether a server is down
+   */
+  static WatchedPipeline of(Supervisor pipeline, Runnable askServers) {
+    return new WatchedPipeline() {
+      @Override
+      public Moment now() {
+        long left = pipeline.metrics().historyLeftSeconds();
+        return new Moment(
+            pipeline.state(),
+            pipeline.runs(),
+            pipeline.metrics().events(),
+            pipeline.stopInForce().isPresent() && left >= 0 && left < OplogForecast.SHORT_SECONDS);
+      }
+
+      @Override
+      public Map<Namespace, Map<String, Long>> missingValues() {
+        Map<Namespace, Map<String, Long>> running = pipeline.missingValues();
+        Optional<LastRun> ended = pipeline.lastRun().filter(it -> it.number() == pipeline.runs());
+        return ended.map(LastRun::missingValues).orElse(running);
+      }
+
+      @Override
+      public void found(StoredRecords records, Moment began) {
+        if (!began.isRunning() && began.runs() == pipeline.runs()) {
+          pipeline.foundInStore(records.checkpoint().map(Checkpoint::position));
+        }
+      }
+
+      @Override
+      public void failed() {
+        if (now().isRunning()) {
+          askServers.run();
+        }
+      }
+    };
+  }
+}
