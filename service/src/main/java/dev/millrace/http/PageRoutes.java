@@ -45,9 +45,7 @@ final class PageRoutes implements AutoCloseable {
   }
 
   private void verification(Context context, PipelineHandle pipeline) {
-    Verifications.Status status = verifications.status(pipeline.config());
-    Json.answer(
-        context, Disclosure.of(context) == Disclosure.ALL ? status.full() : status.summary());
+    Json.answer(context, verifications.status(pipeline.config()).as(Disclosure.of(context)));
   }
 
   private void chartData(Context context, PipelineHandle pipeline) {

@@ -1,6 +1,7 @@
 package dev.millrace.http;
 
 import dev.millrace.api.VerificationInfo;
+import dev.millrace.api.VerificationInfo.Row;
 import dev.millrace.config.PipelineConfig;
 
 /** Compares sources with targets in the background, one run for each pipeline at a time. */
@@ -28,8 +29,18 @@ public interface Verifications {
   record Status(VerificationInfo full, String counts) {
     public static final Status NONE = new Status(VerificationInfo.withoutResult("none", ""), "");
 
-    VerificationInfo summary() {
-      return new VerificationInfo(full.state(), counts, full.differences(), full.equal());
+    VerificationInfo as(Disclosure shown) {
+      return new VerificationInfo(
+          full.state(),
+          shown == Disclosure.ALL ? full.message() : counts,
+          full.differences(),
+          full.equal(),
+          full.collections(),
+          full.moreCollections(),
+          full.rows().stream()
+              .map(it -> new Row(it.collection(), it.id().flatMap(shown::ofDocument), it.how()))
+              .toList(),
+          full.moreRows());
     }
   }
 

@@ -247,6 +247,9 @@ paths:
     parameters: [{$ref: "#/components/parameters/pipeline"}]
     get:
       summary: How far the last comparison is, or its result
+      description: >-
+        The result counts the missing, different and extra rows of up to 20 collections, and names up to 50 of these
+        rows. Their ids require the token.
       responses:
         "200": {description: JSON}
         "404": {$ref: "#/components/responses/refused"}

@@ -63,15 +63,17 @@ class DisclosureTest {
   private void start(boolean isConfigured) {
     GeneratedToken generated = new GeneratedToken(List.of(folder), listener.address());
     token = isConfigured ? "hunter2-hunter2" : generated.token().reveal();
-    Verifications failed =
+    Verifications differing =
         new Verifications() {
           @Override
           public void start(PipelineConfig pipeline) {}
 
           @Override
           public Verifications.Status status(PipelineConfig pipeline) {
+            List<VerificationInfo.Row> rows =
+                List.of(new VerificationInfo.Row("shop.users", Optional.of(SECRET), "extra"));
             return new Verifications.Status(
-                VerificationInfo.withoutResult("failed", SECRET), "failed");
+                new VerificationInfo("done", SECRET, 1, false, List.of(), 0, rows, 0), "1 row");
           }
         };
     ControlOptions options =
@@ -79,7 +81,7 @@ class DisclosureTest {
             Optional.of(new Secret(token)).filter(any -> isConfigured),
             new FakeReload(),
             Patience.LIMIT,
-            failed,
+            differing,
             Optional.empty());
     server =
         ControlServer.start(

@@ -2,7 +2,6 @@ package dev.millrace.cli.verify;
 
 import static dev.millrace.api.VerificationInfo.withoutResult;
 
-import dev.millrace.api.VerificationInfo;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.http.Verifications;
@@ -13,24 +12,23 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.internal.ScanLimiter;
-import dev.millrace.verify.Differing;
 import dev.millrace.verify.Findings;
 import dev.millrace.verify.Progress;
 import dev.millrace.verify.record.VerifyRecord;
 import dev.millrace.wiring.Wiring;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Verifies pipelines of this instance for the web page, each on a thread of its own. */
 public final class BackgroundVerifications implements Verifications {
+  private static final Logger LOG = LoggerFactory.getLogger(BackgroundVerifications.class);
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final String RUNNING = "running";
   private static final String INTERRUPTED = "Comparison was interrupted.";
@@ -113,8 +111,10 @@ public final class BackgroundVerifications implements Verifications {
                   new Wiring(config), pipeline, PATIENCE, limiters.apply(pipeline), progress)) {
         Findings found = comparison.verification().run();
         results.accept(pipeline.name(), VerifyRecord.of(found));
-        VerificationInfo result = done(found, pipeline.source().noun());
-        return new Status(result, result.equal() ? result.message() : counts(found, result));
+        VerificationResult result =
+            new VerificationResult(found, pipeline.source().noun(), Instant.now());
+        LOG.info("pipeline {}: {}", pipeline.name(), result.logLine());
+        return result.status();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -136,38 +136,6 @@ public final class BackgroundVerifications implements Verifications {
     return new Status(
         withoutResult("failed", "Comparison failed: " + message),
         "Comparison failed with %s. The message requires the token.".formatted(code));
-  }
-
-  /** Leaves out the advice, which can name the fields in which rows differ. */
-  private static String counts(Findings found, VerificationInfo result) {
-    return "Compared %,d documents: %s. The details require the token."
-        .formatted(
-            found.documents(),
-            result.differences() > 0
-                ? "%,d rows differ".formatted(result.differences())
-                : "the target may be incomplete");
-  }
-
-  static VerificationInfo done(Findings found, String noun) {
-    List<String> results = new ArrayList<>();
-    if (!found.differing().isEmpty()) {
-      results.add(
-          "%,d rows differ. %s"
-              .formatted(
-                  found.differing().size(),
-                  Differing.repair(
-                      "`millrace verify --repair`", found.repairable(), found.differing().size())));
-    }
-    VerifyReport.reservations(found, noun).forEach(it -> results.add(it.toString()));
-    return new VerificationInfo(
-        "done",
-        "Compared %,d documents at %s: %s."
-            .formatted(
-                found.documents(),
-                Instant.now().truncatedTo(ChronoUnit.SECONDS),
-                results.isEmpty() ? "no difference" : String.join("; ", results)),
-        found.differing().size() + found.deadLetters() + found.undelivered(),
-        results.isEmpty());
   }
 
   @Override

@@ -26,7 +26,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Presents the findings of a verification as text, JSON and exit code. */
 public final class VerifyReport implements Report {
-  private static final int MAX_EXAMPLES = 10;
+  static final int MAX_EXAMPLES = 10;
   private static final int MAX_KEY_LENGTH = 100;
 
   private final String pipeline;
@@ -108,7 +108,7 @@ public final class VerifyReport implements Report {
         .toList();
   }
 
-  private static String abbreviated(String key) {
+  static String abbreviated(String key) {
     return key.length() <= MAX_KEY_LENGTH ? key : key.substring(0, MAX_KEY_LENGTH) + "…";
   }
 
