@@ -1,7 +1,8 @@
-// Requests that need the token. Each asks for confirmation, and shows its result beside its button.
+// Requests that need the token. Each asks for confirmation, and shows its result beside its button while that is true.
 import { button, make, setMessage, setTone } from "./dom.js";
 import { count } from "./format.js";
-import { confirm, fetchWith } from "./token.js";
+import { stateOf } from "./health.js";
+import { canBeToken, confirm, fetchWith, WRONG_TOKEN } from "./token.js";
 
 const send = async (address, token, options) => {
   const answer = await fetchWith(token, address, options);
@@ -38,10 +39,18 @@ const describe = answer => {
   return ["bad", [text, answer.message].filter(Boolean).join(", then: ")];
 };
 
+const refusesToken = ({ status }) => status === 401 || status === 403;
+
+/** A result describes the pipeline as it was, and is removed when this changes. The attempts during an outage count as one state. */
+const situationOf = p => JSON.stringify([p.state === "starting" ? "retrying" : stateOf(p), p.stop, p.copy.edits.paused]);
+
 /** A row of buttons, which ends with the result of the last one that was used. */
 export class Actions {
-  #result = make("output", undefined, "result");
+  #result = Object.assign(make("output", undefined, "result"), { tabIndex: -1 });
   #latest = 0;
+
+  /** The result that is shown. The first update after it notes the pipeline's `situation`. */
+  #shown;
 
   /** `began` and `ended` are called around each request that the user confirms. */
   constructor(node, { began = () => {}, ended = () => {} } = {}) {
@@ -49,7 +58,10 @@ export class Actions {
     node.append(this.#result);
   }
 
-  /** `request` returns the address, the body, and the title and text of the question. A `subject` names the result. */
+  /**
+   * `request` returns the address, the body, and the title and text of the question. A `subject` names the result.
+   * If status 200 does not mean full success, `toneOf` judges by the pipeline; null means that there is nothing to show.
+   */
   add(text, label, request) {
     const node = this.button(text, label, request);
     this.#result.before(node);
@@ -64,19 +76,48 @@ export class Actions {
 
   clear() {
     this.#latest++;
+    this.#shown = undefined;
     this.#show("quiet", "");
   }
 
-  async #run(node, { address, body = {}, title, consequence, subject }) {
-    const name = subject ?? node.textContent, token = await confirm(title, consequence, node.textContent);
+  /** `p` is the pipeline as the API has it. */
+  update(p) {
+    const shown = this.#shown;
+    if (!shown) return;
+    shown.situation ??= situationOf(p);
+    const tone = shown.toneOf(p);
+    if (tone === null || shown.situation !== situationOf(p)) this.clear();
+    else this.#show(tone, shown.text);
+  }
+
+  /** Calls `change`, which may hide the button that has the keyboard's focus. The first visible `heir`, or else the result, gets it then. */
+  keepFocus(change, heirs = []) {
+    const focused = document.activeElement;
+    change();
+    if (!this.node.contains(focused) || focused.getClientRects().length) return;
+    (heirs.find(heir => !heir.hidden) ?? this.#result).focus({ preventScroll: true });
+  }
+
+  async #run(node, request, problem) {
+    const { address, body = {}, title, consequence, subject, toneOf } = request;
+    const name = subject ?? node.textContent, token = await confirm(title, consequence, node.textContent, problem);
     if (token === null) return;
-    const mine = ++this.#latest;
+    if (!canBeToken(token)) return this.#run(node, request, WRONG_TOKEN);
+    this.clear();
+    const mine = this.#latest;
     this.began();
     this.#show("quiet", name + " …");
-    // A token with characters that no header can have fails here too.
-    const [tone, text] = await post(address, body, token)
-      .then(describe, () => ["bad", "the request got no answer. Check the token, and whether this instance responds"]);
-    if (mine === this.#latest) this.#show(tone, `${name}: ${text}`);
+    const answer = await post(address, body, token)
+      .catch(() => ({ message: "the request got no answer, so it may or may not have taken effect" }));
+    if (mine === this.#latest) {
+      if (refusesToken(answer)) {
+        this.clear();
+        return this.#run(node, request, WRONG_TOKEN);
+      }
+      const [tone, text] = describe(answer), isJudgedLater = answer.status === 200 && toneOf;
+      this.#shown = { text: `${name}: ${text}`, toneOf: isJudgedLater ? toneOf : () => tone };
+      if (!isJudgedLater) this.#show(tone, this.#shown.text);
+    }
     this.ended();
   }
 

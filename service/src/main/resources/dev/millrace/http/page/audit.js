@@ -1,13 +1,12 @@
 // What the audit knows of a pipeline: a sentence for each collection, the rows that differ, and those that were repaired.
 import { get, pipelinePath, Poll } from "./api.js";
-import { $, button, fill, make, plain, setMessage, setText, setTone } from "./dom.js";
-import { ago, count } from "./format.js";
+import { $, button, fill, make, plain, setMarkup, setMessage, setText, setTone } from "./dom.js";
+import { ago, count, DIFFERENCES } from "./format.js";
 import { askForToken } from "./token.js";
 
 const SHOWN = 10;
 
 const TONES = { decision: "bad", different: "bad", failed: "warn", undecided: "warn", equal: "good" };
-const HOW = { missing: "the row is missing", different: "the row differs", extra: "the row has no document" };
 
 /** The tone of an audit or of one of its collections. */
 const auditTone = ({ verdict, error, missing_value_count }) => (error || missing_value_count) && verdict === "equal" ? "warn" : TONES[verdict] ?? "quiet";
@@ -17,7 +16,7 @@ const collectionCells = c => [plain(c.name), cell => {
   setTone(cell, auditTone(c));
 }];
 
-const rowCells = row => [row.collection, row.id ?? "hidden", HOW[row.how], row.fields?.join(", ") || "–", ago(row.found)].map(plain);
+const rowCells = row => [row.collection, row.id ?? "hidden", DIFFERENCES[row.how], row.fields?.join(", ") || "–", ago(row.found)].map(plain);
 
 export class Audit {
   constructor(pipeline, node) {
@@ -59,7 +58,7 @@ export class Audit {
     fill($(".verdicts", this.node), collections, collectionCells);
     fill($(".differences", this.node), differences, rowCells);
     fill($(".repairs", this.node), repairs, rowCells);
-    setMessage($(".more", this.node), !isSearched && differing > differences.length
+    setMarkup($(".more", this.node), !isSearched && differing > differences.length
       ? `The list has ${count(differences.length)} of ${count(differing)}. \`millrace verify\` shows more.` : "");
     this.unlock.hidden = !isLocked || differences.length + repairs.length === 0;
   }

@@ -2,18 +2,19 @@
 import { Actions } from "./actions.js";
 import { get, pipelinePath, Poll, Rates } from "./api.js";
 import { $, button, make, setMessage, setText, setTone } from "./dom.js";
-import { ago, count, duration, orDash, rate } from "./format.js";
+import { ago, count, duration, orDash, orUnknown, rate } from "./format.js";
 import { snapshotWarning } from "./snapshot.js";
 
 const PAGE = 10;
 
-const STATUS = { none: "none", pending: "not complete", unreadable: "blocked", not_copyable: "left out", left: "no longer followed" };
+const STATUS = { none: "no snapshot", pending: "not complete", unreadable: "blocked", not_copyable: "left out", left: "no longer followed" };
 
 /** Such a row has no figures, so its reason takes their place. */
 const isLeftOut = c => c.status === "not_copyable" && !c.changes && !c.dead_letters;
 
-const snapshotText = (c, speed) => {
+const snapshotText = (c, speed, isKnown) => {
   const reason = c.reason ? ": " + c.reason : "";
+  if (c.status === "none" && !isKnown) return "unknown";
   if (c.followed_by.length) return "followed by pipeline " + c.followed_by.join(" and ");
   if (c.suspended) return "the table rejects writes" + reason;
   // A collection that was created later needs no snapshot, so a count of 0 says nothing about its table.
@@ -32,7 +33,7 @@ const showSnapshot = (cell, c, table) => {
   bar.hidden = !isPending || c.suspended;
   bar.value = c.estimated ? Math.min(1, c.copied / c.estimated) : 0;
   bar.ariaLabel = "Snapshot of " + c.name;
-  setMessage(text, snapshotText(c, isPending && !c.paused ? table.copied.of(c.name, c.copied) : null));
+  setMessage(text, snapshotText(c, isPending && !c.paused ? table.copied.of(c.name, c.copied) : null, table.knowsSnapshots));
   setTone(text, c.suspended || c.status === "unreadable" ? "bad" : c.paused ? "warn" : isPending ? "" : "quiet");
 };
 
@@ -47,13 +48,13 @@ const showButton = (cell, c, table) => {
   node.hidden = !["done", "pending", "unreadable"].includes(c.status) || AMBIGUOUS_NAME.test(c.name);
 };
 
-const showNumber = (cell, value, format, tone) => {
-  setText(cell, orDash(value, format));
+const showNumber = (cell, value, format, { tone, or = orDash } = {}) => {
+  setText(cell, or(value, format));
   setTone(cell, value ? tone : "quiet");
 };
 
 const showAge = (cell, c) => {
-  showNumber(cell, c.age_seconds, seconds => (c.complete_up_to ? "" : "incomplete for ") + duration(seconds));
+  showNumber(cell, c.age_seconds, seconds => (c.complete_up_to ? "" : "incomplete for ") + duration(seconds), { or: orUnknown });
   cell.title = c.complete_up_to ? "Complete up to " + c.complete_up_to : "";
 };
 
@@ -63,7 +64,7 @@ const COLUMNS = [
   { title: "Changes", kind: "number", order: "changes", show: (cell, c) => showNumber(cell, c.changes, count) },
   { title: "Per second", kind: "number", show: (cell, c, table) => showNumber(cell, table.changed.of(c.name, c.changes), rate) },
   { title: "Last change", kind: "number", show: (cell, c) => showNumber(cell, c.last_change, ago) },
-  { title: "Dead letters", kind: "number", order: "dead_letters", show: (cell, c) => showNumber(cell, c.dead_letters, count, "warn") },
+  { title: "Dead letters", kind: "number", order: "dead_letters", show: (cell, c) => showNumber(cell, c.dead_letters, count, { tone: "warn", or: orUnknown }) },
   { title: "Age", kind: "number", order: "age", show: showAge },
   { title: "Snapshot", kind: "snapshot", show: showSnapshot },
   { title: "Action", kind: "action", show: showButton }];
@@ -127,7 +128,12 @@ export class Collections {
     this.poll.now();
   }
 
+  get knowsSnapshots() {
+    return this.#summary.collections !== null;
+  }
+
   update(pipeline) {
+    this.actions.update(pipeline);
     this.#summary = pipeline.copy.summary;
     this.#title();
     if (this.node.open) this.poll.ifOlderThan(1900);
@@ -153,7 +159,7 @@ export class Collections {
     $(".bar", this.node).hidden = total <= PAGE && !isSearched;
     $(".wide", this.node).hidden = !collections.length;
     setText($(".found", this.node), isPaged
-      ? `${count(from + 1)}–${count(from + collections.length)} of ${count(matching)}` : count(matching) + " found");
+      ? `${count(from + 1)}–${count(from + collections.length)} of ${count(matching)}` : matching ? count(matching) + " found" : "No collection has that in its name.");
     this.previous.hidden = this.next.hidden = !isPaged;
     this.previous.disabled = from === 0;
     this.next.disabled = from + collections.length >= matching;

@@ -1,4 +1,5 @@
 // Changes only what differs, so that selected text stays selected. All text becomes text nodes, never HTML.
+import { inPageWords } from "./advice.js";
 import { clock } from "./format.js";
 
 export const $ = (selector, at = document) => at.querySelector(selector);
@@ -27,8 +28,8 @@ const timeNode = iso => Object.assign(make("time", clock(Date.parse(iso))), { da
 
 const withTimes = text => text.split(ISO_TIME).map((part, i) => i % 2 && Date.parse(part) ? timeNode(part) : part);
 
-/** Shows a message of Millrace: words in backticks as code, and other ISO times as people read them. */
-export const setMessage = (node, message) => {
+/** Shows words in backticks as code, and other ISO times as people read them. */
+export const setMarkup = (node, message) => {
   // Render the message again after midnight, because only today's times are shown without a date.
   const shown = new Date().toDateString() + message;
   if (node.dataset.shown === shown) return;
@@ -37,13 +38,18 @@ export const setMessage = (node, message) => {
   node.replaceChildren(...parts.filter(part => part !== ""));
 };
 
+/** Shows a message of the instance, whose advice then names the page's buttons. */
+export const setMessage = (node, message) => setMarkup(node, inPageWords(message));
+
 /** Makes these the children of a node, and moves only those that are out of place. */
 export const setChildren = (parent, children) => {
-  const wanted = new Set(children);
+  const wanted = new Set(children), focused = document.activeElement;
   for (const child of [...parent.children]) if (!wanted.has(child)) child.remove();
   children.forEach((child, i) => {
     if (parent.children[i] !== child) parent.insertBefore(child, parent.children[i] ?? null);
   });
+  // A node loses the keyboard's focus when it moves.
+  if (focused !== document.activeElement) focused?.focus({ preventScroll: true });
 };
 
 /** The label is for screen readers, if the text alone does not say what the button acts on. */

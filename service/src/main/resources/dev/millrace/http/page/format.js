@@ -13,6 +13,10 @@ export const percent = share => share > 0 && share < .001 ? "under 0.1%" : rate(
 export const milliseconds = n => n < 1 ? "under 1 ms" : n < 1000 ? n + " ms" : rate(n / 1000) + " s";
 export const counted = (n, noun) => `${count(n)} ${noun}${n === 1 ? "" : "s"}`;
 export const orDash = (value, format) => value === null || value === undefined ? "–" : format(value);
+export const orUnknown = (value, format) => value === null || value === undefined ? "unknown" : format(value);
+
+/** How a row differs from its document, by the API's word. */
+export const DIFFERENCES = { missing: "the row is missing", different: "the row differs", extra: "the row has no document" };
 
 export const bytes = n => {
   const units = ["B", "KiB", "MiB", "GiB", "TiB"];

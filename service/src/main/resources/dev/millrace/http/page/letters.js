@@ -1,8 +1,8 @@
 // The dead letters of a pipeline. Each request queries the target, so the page polls only while the list is open.
 import { Actions } from "./actions.js";
 import { get, pipelinePath, Poll } from "./api.js";
-import { $, button, fromTemplate, make, setChildren, setMessage, setText, setTone } from "./dom.js";
-import { count } from "./format.js";
+import { $, button, fromTemplate, make, setChildren, setMarkup, setMessage, setText, setTone } from "./dom.js";
+import { count, orUnknown } from "./format.js";
 import { askForToken } from "./token.js";
 
 const SHOWN = 50;
@@ -83,9 +83,10 @@ export class DeadLetters {
 
   update(pipeline) {
     this.#total = pipeline.dead_letters;
-    setText($("summary", this.node), "Dead letters: " + (this.#total === null ? "unknown while the pipeline does not run" : count(this.#total)));
+    setText($("summary", this.node), "Dead letters: " + orUnknown(this.#total, count));
     setTone($("summary", this.node), this.#total ? "warn" : "");
-    this.node.hidden = !this.#total && !this.node.open;
+    this.node.hidden = this.#total === 0 && !this.node.open;
+    for (const { actions } of [this, ...this.#letters.values()]) actions?.update(pipeline);
     if (this.#total === null) return;
     if (!this.node.open || !(this.#total || $("li:not(.resolved)", this.node))) return;
     // Poll less often if a collection is selected: the API then counts its dead letters, which can be slow.
@@ -118,7 +119,7 @@ export class DeadLetters {
     });
     [...before].forEach(([key, item], place) => {
       if (listed.has(key) || !item.isKept) return;
-      item.node.classList.add("resolved");
+      item.actions.keepFocus(() => item.node.classList.add("resolved"));
       entries.splice(place, 0, [key, item]);
     });
     this.#letters = new Map(entries);
@@ -131,6 +132,6 @@ export class DeadLetters {
 
   #note(tone, message) {
     setTone(this.note, tone);
-    setMessage(this.note, message);
+    setMarkup(this.note, message);
   }
 }

@@ -2,11 +2,11 @@
 import { $, setText } from "./dom.js";
 import { count, counted, duration } from "./format.js";
 
-/** Null if no snapshot is under way. `rates` remembers the earlier counts. */
+/** Null if no snapshot is incomplete. `rates` remembers the earlier counts. */
 export const snapshotOf = (p, rates) => {
   const { progress } = p.copy;
-  if (!progress || p.state !== "running") return null;
-  const { copied, remaining, paused } = progress, speed = paused ? 0 : rates.of("copied", copied);
+  if (!progress) return null;
+  const { copied, remaining, paused } = progress, speed = paused || p.state !== "running" ? 0 : rates.of("copied", copied);
   // The total is an estimate, so only the end of the snapshot shows that nothing remains.
   const percent = remaining === null ? null : Math.min(99, Math.floor(100 * copied / (copied + remaining || 1)));
   const name = p.scan_pause_seconds ? "scan" : "snapshot";
