@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.millrace.deadletters.DeadLetter;
-import dev.millrace.engine.PipelineState;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -12,16 +11,6 @@ import org.junit.jupiter.api.Test;
 abstract class PageDeadLetterCases extends PageFixture {
   PageDeadLetterCases(Browser browser) {
     super(browser);
-  }
-
-  @Test
-  void deadLettersAreUnknownDuringAnOutage() {
-    shop.letters.add(letter("7", "{}"));
-    browser.open(listener.url());
-    sees("Dead letters: 1");
-    browser.click("Dead letters: 1");
-    shop.state = new PipelineState.Starting(2, "the target is away");
-    sees("Dead letters: unknown");
   }
 
   @Test
@@ -46,6 +35,7 @@ abstract class PageDeadLetterCases extends PageFixture {
     await().untilAsserted(() -> assertThat(browser.text()).doesNotContain("total_positive"));
     sees("Dead letters: 0");
     seesBeside("Replay document 7 of shop.orders", "result good: Replay: 1 of 1 accepted");
+    assertThat(shown("output:focus")).as("the button is gone").hasSize(1);
   }
 
   @Test
@@ -81,7 +71,10 @@ abstract class PageDeadLetterCases extends PageFixture {
     await()
         .untilAsserted(() -> assertThat(column(0)).containsExactly("shop.users", "shop." + EVIL));
     browser.click("Dead letters: 3");
-    sees("shop.users (2)");
+    await()
+        .untilAsserted(() ->
+            assertThat(browser.texts("[...document.querySelectorAll('option')].map(it => it.text)"))
+                .contains("shop.users (2)"));
     browser.run(
         """
         Object.assign(document.querySelector("select"), { value: "shop.users" }).dispatchEvent(new Event("change"))

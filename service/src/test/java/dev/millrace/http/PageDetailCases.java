@@ -93,7 +93,10 @@ abstract class PageDetailCases extends PageFixture {
     browser.type("script");
     sees("1 found");
     assertThat(column(0)).containsExactly("shop." + EVIL);
-    assertThat(browser.run("document.title").asString()).isEqualTo("1 behind – Millrace");
+    seesInTab("1 behind – Millrace", AMBER);
+
+    browser.type("s");
+    sees("No collection has that in its name.");
   }
 
   @Test
@@ -147,8 +150,12 @@ abstract class PageDetailCases extends PageFixture {
         snapshots(
             snapshot("totals", Status.NOT_COPYABLE, 0, 0),
             snapshot("unused", Status.NOT_COPYABLE, 0, 0));
+    pipelines.add(other);
     other.copy = snapshots(snapshot("totals", Status.DONE, 5, 5));
     browser.open(listener.url());
+    sees("2 pipelines");
+    browser.run(
+        "document.querySelectorAll('.pipeline').forEach(it => it.open = it.querySelector('.name').innerText === 'shop')");
     sees("shop.unused");
     assertThat(column(6)).containsExactly("followed by pipeline analytics", "left out");
   }

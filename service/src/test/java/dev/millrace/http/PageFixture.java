@@ -8,9 +8,11 @@ import dev.millrace.config.HttpConfig;
 import dev.millrace.deadletters.DeadLetter;
 import dev.millrace.deadletters.DeadLetterId;
 import dev.millrace.engine.CopyView;
+import dev.millrace.engine.PipelineState;
 import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.model.CopyState;
+import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.settings.Secret;
 import dev.millrace.source.internal.views.ViewState;
@@ -37,16 +39,21 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An HTTP server with two pipelines for each test of the page, and sample data for them. */
+/** An HTTP server with a pipeline for each test of the page, and sample data for them. */
 abstract class PageFixture {
   static final String TOKEN = "hunter2-hunter2";
+  static final String GREEN = "1a7f37";
+  static final String AMBER = "d29922";
+  static final String RED = "c4192a";
   static final String EVIL = "<script>document.title = 'taken'</script>";
 
   final Listener listener = Listener.bind(new HttpConfig("127.0.0.1", 0));
   final ShownPipeline shop = new ShownPipeline("shop");
   final ShownPipeline other = new ShownPipeline("analytics");
-  final List<PipelineHandle> pipelines = new CopyOnWriteArrayList<>(List.of(shop, other));
-  final FakeReload reload = new FakeReload();
+  final List<PipelineHandle> pipelines = new CopyOnWriteArrayList<>(List.of(shop));
+  final ShownReload reload = new ShownReload(shop);
+  final ShownVerifications verifications = new ShownVerifications();
+  volatile boolean postgresAnswers = true;
 
   @TempDir Path folder;
   private ControlServer server;
@@ -63,15 +70,14 @@ abstract class PageFixture {
             listener,
             new Instance("me", "1.2.3", Instant.now(), listener.address()),
             pipelines,
-            Map.of("mongo", () -> true, "postgres", () -> true),
+            Map.of("mongo", () -> true, "postgres", () -> postgresAnswers),
             new ControlOptions(
                 Optional.of(new Secret(TOKEN)),
                 reload,
                 Patience.LIMIT,
-                Verifications.NONE,
+                verifications,
                 Optional.of(figures())));
-    browser.width(1100);
-    browser.dark(false);
+    browser.resize(1100, 800);
   }
 
   /** An hour with a break in it, as an instance before this one left it. */
@@ -100,9 +106,82 @@ abstract class PageFixture {
     browser.run("try { sessionStorage.clear() } catch {}");
     browser.open("about:blank");
     await().until(() -> browser.text().isEmpty());
+    shop.answers.complete(null);
+    stopServer();
+    assertThat(problems).isEmpty();
+  }
+
+  void stopServer() {
     server.close();
     listener.close();
-    assertThat(problems).isEmpty();
+  }
+
+  /** The part of a small phone's screen that its browser leaves to the page. */
+  void usePhone() {
+    browser.resize(390, 664);
+  }
+
+  /**
+   * Replaces fields of the first pipeline in the API's answers to the open page. A test thus sets
+   * what the page gets, whatever rules the instance has for these fields.
+   *
+   * @param fields a JavaScript object, in which {@code p} is the pipeline
+   */
+  void reports(String fields) {
+    await().until(() -> browser.run("document.querySelector('.pipeline') !== null").asBoolean());
+    browser.run(
+        """
+        window.realFetch ??= fetch.bind(window);
+        window.fetch = async (address, options) => {
+          const answer = await realFetch(address, options);
+          if (!address.startsWith("api/pipelines?")) return answer;
+          const [p, ...others] = await answer.json();
+          return Response.json([{ ...p, ...%s }, ...others], answer);
+        };
+        true
+        """
+            .formatted(fields));
+  }
+
+  /** The text of each visible element that the selector matches. */
+  List<String> shown(String selector) {
+    return browser.texts(
+        "[...document.querySelectorAll(`%s`)].filter(it => it.checkVisibility()).map(it => it.innerText)"
+            .formatted(selector));
+  }
+
+  /** As {@link #shown}, for elements that are wholly in the window, and that nothing covers. */
+  List<String> onScreen(String selector) {
+    return browser.texts(
+        """
+        [...document.querySelectorAll(`%s`)].filter(it => {
+          const { top, bottom, left, right, height } = it.getBoundingClientRect();
+          return height > 0 && top >= 0 && bottom <= innerHeight && left >= 0 && right <= innerWidth
+            && it.contains(document.elementFromPoint((left + right) / 2, (top + bottom) / 2));
+        }).map(it => it.innerText)
+        """
+            .formatted(selector));
+  }
+
+  void seesInTab(String title, String iconColour) {
+    await()
+        .untilAsserted(() ->
+            assertThat(
+                    browser.texts(
+                        "[document.title, document.querySelector('[rel=icon]')?.href ?? '']"))
+                .satisfiesExactly(
+                    it -> assertThat(it).isEqualTo(title),
+                    it -> assertThat(it).contains(iconColour)));
+  }
+
+  void seesNo(String text) {
+    await().untilAsserted(() -> assertThat(browser.text()).doesNotContain(text));
+  }
+
+  /** Presses a button of the pipeline, and confirms. The page must know the token. */
+  void press(String button) {
+    await().untilAsserted(() -> browser.click(button + ": pipeline shop"));
+    browser.click(button);
   }
 
   void sees(String text) {
@@ -115,7 +194,7 @@ abstract class PageFixture {
     sees("Enter the token");
     browser.click("Enter the token");
     confirmWithToken(TOKEN, "Show");
-    await().untilAsserted(() -> assertThat(browser.text()).doesNotContain("Enter the token"));
+    seesNo("Enter the token");
   }
 
   void confirmWithToken(String token, String button) {
@@ -139,6 +218,10 @@ abstract class PageFixture {
     return browser.texts(
         "[...document.querySelector('.collections tbody').rows].map(row => row.cells[%d].innerText)"
             .formatted(index));
+  }
+
+  static PipelineState failed(String message) {
+    return new PipelineState.Stopped(Failure.fatal("MR-CONFIG", message).failure());
   }
 
   static DeadLetter letter(String id, String document) {

@@ -3,19 +3,12 @@ package dev.millrace.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.millrace.config.HttpConfig;
 import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.internal.time.Activity;
 import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.Failure;
-import dev.millrace.model.Term;
-import dev.millrace.testing.Patience;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,65 +19,6 @@ import org.junit.jupiter.api.Test;
 abstract class PageStateCases extends PageFixture {
   PageStateCases(Browser browser) {
     super(browser);
-  }
-
-  private ControlServer startWithoutToken(Listener at, GeneratedToken generated) {
-    return ControlServer.start(
-        at,
-        new Instance("me", "1.2.3", Instant.now(), at.address()),
-        pipelines,
-        Map.of(),
-        new ControlOptions(Optional.empty(), reload, Patience.LIMIT).with(generated));
-  }
-
-  @Test
-  @SuppressWarnings("try") // the server is only closed
-  void asksForATokenOnlyIfOneExistsAndNamesItsFile() throws IOException {
-    Path state = Files.createFile(folder.resolve("state"));
-    shop.state = new PipelineState.Stopped(new Failure.Fatal("MR-CONFIG", "a reason"));
-    try (Listener other = Listener.bind(new HttpConfig("127.0.0.1", 0));
-        GeneratedToken generated = new GeneratedToken(List.of(state), other.address());
-        ControlServer without = startWithoutToken(other, generated)) {
-      browser.open(other.url());
-      sees("a reason");
-      browser.click("Restart: pipeline shop");
-      sees("This page is read-only");
-      assertThat(
-              browser.run("document.querySelector('#confirm input').checkVisibility()").asBoolean())
-          .isFalse();
-      browser.click("Cancel");
-
-      Files.delete(state);
-      Path file = generated.file().orElseThrow();
-      browser.run("sessionStorage.setItem('millrace-token', 'of-the-last-start')");
-      await().until(() -> browser.run("sessionStorage.length").asInt() == 0);
-      browser.click("Restart: pipeline shop");
-      sees("the content of " + file);
-      confirmWithToken(Files.readString(file).strip(), "Restart");
-      seesBeside("Restart: pipeline shop", "result good: Restart: restarted shop");
-      browser.run("sessionStorage.clear()");
-      browser.open("about:blank");
-      await().until(() -> browser.text().isEmpty());
-    }
-  }
-
-  @Test
-  void theLateEventOfACancelledQuestionDoesNotAnswerTheNextOne() {
-    browser.open(listener.url());
-    sees("New snapshot");
-    browser.click("Restart: pipeline shop");
-
-    browser.run(
-        """
-        new Promise(closed => {
-          document.querySelector("#confirm").addEventListener("close", closed);
-          document.querySelector("#confirm [value=no]").click();
-          document.querySelector("[aria-label='Restart: pipeline shop']").click();
-        }).then(() => {})
-        """);
-    confirmWithToken(TOKEN, "Restart");
-
-    seesBeside("Restart: pipeline shop", "result good: Restart: restarted shop");
   }
 
   @Test
@@ -98,66 +32,86 @@ abstract class PageStateCases extends PageFixture {
     browser.open(listener.url());
     sees("the oplog begins at 2 Jan 2020, 13:20, see --at 2020-01-02T07:50:56Z");
     sees("What to do: ");
-    assertThat(browser.run("document.title").asString()).isEqualTo("1 needs you – Millrace");
+    seesInTab("1 needs you – Millrace", RED);
     browser.click("Restart: pipeline shop");
     sees("Other pipelines continue.");
-    confirmWithToken("wrong", "Restart");
-    sees("Restart: the token is missing or wrong");
-    assertThat(reload.restarts).isEmpty();
-    browser.click("Restart: pipeline shop");
     confirmWithToken(TOKEN, "Restart");
     seesBeside("Restart: pipeline shop", "result good: Restart: restarted shop");
     assertThat(reload.restarts).containsExactly("shop");
-    shop.state = new PipelineState.Running(new Term(2));
-    await().until(() -> browser.run("document.title").asString().equals("Millrace"));
+    seesInTab("Millrace", GREEN);
   }
 
   @Test
-  void aPipelineIsStoppedAndStartedWithItsButtons() {
+  void theBadgeAndTheIconShowTheVerdict() {
     browser.open(listener.url());
-    sees("New snapshot");
-    browser.click("Stop: pipeline shop");
-    sees("writes nothing more");
-    confirmWithToken(TOKEN, "Stop");
-    seesBeside("Stop: pipeline shop", "result good: Stop: stopped shop");
+    seesInTab("Millrace", GREEN);
+    await().untilAsserted(() -> assertThat(shown(".verdict")).containsExactly("well"));
 
-    shop.stopOnRequest();
-    sees("stopped on request at 2 Jan 2020");
-    browser.click("Start: pipeline shop");
-    browser.click("Start");
-    seesBeside("Start: pipeline shop", "result good: Start: started shop");
-  }
+    shop.lagSeconds = 53;
+    seesInTab("1 behind – Millrace", AMBER);
+    await().untilAsserted(() -> assertThat(shown(".verdict")).containsExactly("behind"));
 
-  @Test
-  void theBadgeAndTheIconShowTheVerdictAndAPhoneShowsItsReasonAtOnce() {
-    browser.width(390);
-    browser.open(listener.url());
-    seesVerdict("well", "1a7f37");
-
-    other.lagSeconds = 53;
-    other.activityShares = Map.of(Activity.WRITING, 0.97, Activity.READING, 0.03);
-    seesVerdict("behind", "d29922");
-    sees("Recent time: 97% waiting for the target");
-
-    other.copy = FakePipeline.oneSuspended();
-    seesVerdict("needs you", "c4192a");
+    shop.copy = FakePipeline.oneSuspended();
+    seesInTab("1 needs you – Millrace", RED);
+    await().untilAsserted(() -> assertThat(shown(".verdict")).containsExactly("needs you"));
     sees(Disclosure.NEEDS_TOKEN);
-    sees("analytics needs you: shop.users is suspended");
-    assertThat(
-            browser.run("document.querySelector('#worst').getBoundingClientRect().bottom").asInt())
-        .isBetween(1, 600);
   }
 
-  private void seesVerdict(String badge, String iconColour) {
+  @Test
+  void theSharesOfTimeAddUpToAHundred() {
+    shop.activityShares =
+        Map.of(Activity.WRITING, 0.505, Activity.READING, 0.257, Activity.IDLE, 0.238);
+    browser.open(listener.url());
+    sees("Recent time: 50% waiting for the target, 26% reading from MongoDB, 24% idle.");
+  }
+
+  @Test
+  void aFailedPipelineIsNotCountedAsStopped() {
+    pipelines.addAll(List.of(other, new ShownPipeline("third")));
+    shop.stopOnRequest();
+    other.state = failed("a reason");
+    browser.open(listener.url());
+    sees("3 pipelines: 1 failed, 1 running, 1 stopped on request");
+  }
+
+  @Test
+  void aStoppedPipelineShowsItsStoredFacts() {
+    shop.stopOnRequest();
+    shop.letters.add(letter("7", "{}"));
+    shop.copy =
+        snapshots(
+            snapshot("quiet", Status.DONE, 100, 100), snapshot("orders", Status.PENDING, 300, 900));
+    openWithToken();
+    reports("{ dead_letters: 63, saved_position_time: '2020-01-02T07:00:00Z' }");
+
+    sees("Dead letters: 63");
+    browser.click("Dead letters: 63");
+    sees("total_positive");
+    browser.click("Positions");
+    assertThat(shown(".saved")).containsExactly("2 Jan 2020, 12:30");
+    sees("400 of about 1,000 documents");
+    sees("complete, 100 copied");
     await()
-        .untilAsserted(() -> {
-          assertThat(
-                  browser.texts(
-                      "[...document.querySelectorAll('.verdict')].map(it => it.innerText)"))
-              .contains(badge);
-          assertThat(browser.run("document.querySelector('link[rel=icon]').href").asString())
-              .contains(iconColour);
-        });
+        .untilAsserted(
+            () -> assertThat(shown(".status .state")).containsExactly("stopped on request"));
+  }
+
+  @Test
+  void whatTheInstanceDoesNotKnowIsUnknownAndNotNone() {
+    shop.letters.add(letter("7", "{}"));
+    browser.open(listener.url());
+    sees("no snapshot");
+    reports(
+        """
+        { dead_letters: null, lag_seconds: null, saved_position_time: null,
+          copy: { ...p.copy, summary: { collections: null, pending: null, suspended: null } } }
+        """);
+
+    sees("Dead letters: unknown");
+    await().untilAsserted(() -> assertThat(column(6)).containsExactly("unknown"));
+    browser.click("Positions");
+    assertThat(shown(".lag, .saved")).containsExactly("lag unknown", "unknown");
+    assertThat(browser.text()).doesNotContain("none");
   }
 
   @Test
@@ -166,7 +120,7 @@ abstract class PageStateCases extends PageFixture {
     browser.open(listener.url());
     sees("no answer for 21 s");
     sees("What to do: ");
-    assertThat(browser.run("document.title").asString()).startsWith("1 behind");
+    seesInTab("1 behind – Millrace", AMBER);
 
     shop.silence = Optional.empty();
     await().until(() -> browser.run("document.title").asString().equals("Millrace"));

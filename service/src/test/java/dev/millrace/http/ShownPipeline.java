@@ -50,7 +50,10 @@ final class ShownPipeline implements PipelineHandle {
   volatile long historyLeftSeconds = -1;
   volatile Map<Activity, Double> activityShares = Map.of();
   volatile Map<Namespace, Double> tableShares = Map.of();
-  private volatile Optional<RequestedStop> stop = Optional.empty();
+  volatile Optional<RequestedStop> stop = Optional.empty();
+
+  /** The list of the pipelines gets no answer until this completes. */
+  volatile CompletableFuture<Void> answers = CompletableFuture.completedFuture(null);
 
   ShownPipeline(String name) {
     config = FakePipeline.config(name, List.of());
@@ -135,6 +138,7 @@ final class ShownPipeline implements PipelineHandle {
 
   @Override
   public long queueBytes() {
+    answers.join();
     return 0;
   }
 

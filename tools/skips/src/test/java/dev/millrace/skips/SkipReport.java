@@ -47,7 +47,8 @@ final class SkipReport {
               "they need PostgreSQL 18 with pgvector and PostGIS: set POSTGRES_18_BIN"),
           new Expected("no PgBouncer", "they need PgBouncer: install pgbouncer"),
           new Expected("no psql or jq", "they need psql and jq: install postgresql-client and jq"),
-          new Expected("hasBrowser", "they need a browser: install chromium"));
+          new Expected("hasChromium", "they need Chromium: install chromium"),
+          new Expected("hasFirefox", "they need Firefox: install firefox-esr"));
 
   private static final Expected WITHOUT_SERVERS =
       new Expected("servers=skip|property .servers", "they need servers: leave out -Dservers=skip");

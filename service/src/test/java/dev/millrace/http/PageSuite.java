@@ -1,62 +1,81 @@
 package dev.millrace.http;
 
 import dev.millrace.testing.SystemTest;
+import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirDeletionStrategy.IgnoreFailures;
 
 /** The web page, in a real browser. The groups are nested here so that they share one browser. */
-@EnabledIf("hasBrowser")
 @SystemTest
-class PageTest {
-  private static Browser browser;
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class PageSuite {
+  private Browser shared;
 
-  static boolean hasBrowser() {
-    return Browser.program().isPresent();
-  }
+  abstract Browser newBrowser(Path profile) throws IOException;
 
   /** A process of the browser that is ending can still write into the profile. */
   @BeforeAll
-  static void startBrowser(@TempDir(deletionStrategy = IgnoreFailures.class) Path profile)
-      throws Exception {
-    browser = new Browser(profile, 1100, 900);
-    browser.timeZone("Asia/Kolkata");
+  void startBrowser(@TempDir(deletionStrategy = IgnoreFailures.class) Path profile)
+      throws IOException {
+    shared = newBrowser(profile);
   }
 
   @AfterAll
-  static void stopBrowser() {
-    browser.close();
+  void stopBrowser() {
+    shared.close();
   }
 
   @Nested
   class States extends PageStateCases {
     States() {
-      super(PageTest.browser);
+      super(shared);
+    }
+  }
+
+  @Nested
+  class Alerts extends PageAlertCases {
+    Alerts() {
+      super(shared);
+    }
+  }
+
+  @Nested
+  class Answers extends PageAnswerCases {
+    Answers() {
+      super(shared);
+    }
+  }
+
+  @Nested
+  class Tokens extends PageTokenCases {
+    Tokens() {
+      super(shared);
     }
   }
 
   @Nested
   class DeadLetters extends PageDeadLetterCases {
     DeadLetters() {
-      super(PageTest.browser);
+      super(shared);
     }
   }
 
   @Nested
   class Details extends PageDetailCases {
     Details() {
-      super(PageTest.browser);
+      super(shared);
     }
   }
 
   @Nested
   class Layout extends PageLayoutCases {
     Layout() {
-      super(PageTest.browser);
+      super(shared);
     }
   }
 }
