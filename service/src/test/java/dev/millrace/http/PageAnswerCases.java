@@ -92,7 +92,7 @@ abstract class PageAnswerCases extends PageFixture {
   }
 
   @Test
-  void verifyNamesTheCollectionAndWithTheTokenTheRow() {
+  void verifyNamesTheCollectionAndWithTheTokenTheRowUntilItIsRepaired() {
     verifications.result =
         new VerificationInfo(
             "done",
@@ -103,6 +103,8 @@ abstract class PageAnswerCases extends PageFixture {
             0,
             List.of(new VerificationInfo.Row("shop.orders", Optional.of(EVIL), "missing")),
             2);
+    // A dead letter gives the verdict that the differences would give.
+    shop.letters.add(letter("7", "{}"));
     openWithToken();
     press("Verify");
     sees("And 2 more rows.");
@@ -119,6 +121,10 @@ abstract class PageAnswerCases extends PageFixture {
     browser.click("Show the _ids");
     confirmWithToken(TOKEN, "Show");
     sees(EVIL);
+
+    shop.letters.clear();
+    sees("The rows that Verify found no longer differ");
+    assertThat(shown(".verification .bad, .verification td")).isEmpty();
   }
 
   @Test

@@ -11,10 +11,21 @@ const number = n => cell => {
   cell.className = n ? "number" : "number quiet";
 };
 
+const OUTDATED = {
+  state: "outdated", message: "The rows that Verify found no longer differ, as far as Millrace knows.", collections: [], rows: [] };
+
 export class Verification {
+  #answer;
+
+  /** The message of a result whose differences the verdict no longer includes, for example after a repair. */
+  #outdated;
+
   constructor(pipeline, node) {
     this.node = node;
-    this.poll = new Poll(() => get(pipelinePath(pipeline, "verify")), answer => this.#show(answer));
+    this.poll = new Poll(() => get(pipelinePath(pipeline, "verify")), answer => {
+      this.#answer = answer;
+      this.#show();
+    });
     this.unlock = button("Show the _ids", async () => {
       await askForToken();
       this.poll.now();
@@ -24,11 +35,14 @@ export class Verification {
     $(".rows", node).ariaLabel = "Rows that Verify found in " + pipeline;
   }
 
-  update() {
+  update({ health }) {
+    this.#outdated = this.#answer?.collections.length && health && health.verdict !== "needs_you" ? this.#answer.message : undefined;
+    if (this.#answer) this.#show();
     this.poll.ifOlderThan(1900);
   }
 
-  #show(answer) {
+  #show() {
+    const answer = this.#answer.message === this.#outdated ? OUTDATED : this.#answer;
     const { collections, more_collections: moreCollections, rows, more_rows: moreRows } = answer;
     const at = selector => $(selector, this.node), named = rows.filter(row => row.id !== null);
     this.node.hidden = answer.state === "none";
