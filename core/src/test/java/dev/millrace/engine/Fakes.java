@@ -185,6 +185,7 @@ public final class Fakes {
     final List<Integer> durable = new CopyOnWriteArrayList<>();
     final AtomicInteger opened = new AtomicInteger();
     volatile Consumer<List<Integer>> beforeAwait = numbers -> {};
+    volatile Consumer<Checkpoint> afterStoring = stored -> {};
     volatile Consumer<List<Integer>> onSendAhead = numbers -> {};
     volatile Consumer<Integer> onAdd = n -> {};
     volatile Consumer<Term> beforeFence = term -> {};
@@ -261,7 +262,9 @@ public final class Fakes {
         return () -> {
           beforeAwait.accept(numbers);
           durable.addAll(numbers);
-          return through.marked("after " + numbers.getLast());
+          Checkpoint stored = through.marked("after " + numbers.getLast());
+          afterStoring.accept(stored);
+          return stored;
         };
       }
     }

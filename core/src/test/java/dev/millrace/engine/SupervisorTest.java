@@ -14,6 +14,7 @@ import dev.millrace.model.Term;
 import dev.millrace.testing.Patience;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -55,6 +56,23 @@ class SupervisorTest {
       untilDelivered(supervisor, 95);
       await().until(() -> saved().equals(Fakes.position(95)));
       assertThat(store.newest().orElseThrow().mark()).isEqualTo("after 95");
+      assertThat(supervisor.metrics().events()).isEqualTo(95);
+    }
+  }
+
+  @Test
+  void countsABatchOnceIfOnlyItsAnswerIsLost() {
+    AtomicBoolean isLost = new AtomicBoolean();
+    sink.afterStoring =
+        stored -> {
+          sink.own = Optional.of(stored);
+          if (!isLost.getAndSet(true)) {
+            throw Fakes.passing();
+          }
+        };
+    try (Supervisor supervisor = run(new Stream(95, 7))) {
+      untilDelivered(supervisor, 95);
+      await().until(() -> saved().equals(Fakes.position(95)));
       assertThat(supervisor.metrics().events()).isEqualTo(95);
     }
   }

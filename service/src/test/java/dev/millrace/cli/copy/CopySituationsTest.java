@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.bson.Document;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -224,5 +225,25 @@ class CopySituationsTest extends CopyFixture {
     copied("--scan", "--overwrite");
 
     assertThat(sql("SELECT id FROM users ORDER BY id")).containsExactly("1", "2");
+  }
+
+  @Test
+  void countsTheDocumentsOfAChunkThatALostConnectionInterrupts() throws SQLException {
+    usePostgres();
+    source
+        .getCollection("orders")
+        .insertMany(IntStream.range(3, 32).mapToObj(id -> document(id, "Ada")).toList());
+    sql(
+        """
+        CREATE TABLE users (id text COLLATE "C" PRIMARY KEY, document jsonb, version text COLLATE "C");
+        CREATE SEQUENCE attempts;
+        CREATE FUNCTION cut_once() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+          IF nextval('attempts') = 1 THEN PERFORM pg_terminate_backend(pg_backend_pid()); END IF;
+          RETURN NEW;
+        END $$;
+        CREATE TRIGGER cut_once BEFORE INSERT ON users FOR EACH ROW WHEN (NEW.id = '2') EXECUTE FUNCTION cut_once()
+        """);
+
+    assertThat(copied()).containsPattern("orders +31 ").contains("Copied 35 documents");
   }
 }

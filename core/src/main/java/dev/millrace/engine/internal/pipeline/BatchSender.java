@@ -87,6 +87,7 @@ final class BatchSender {
     this.memory = memory;
     this.nanoClock = nanoClock;
     this.oldest = new OldestEvent(metrics);
+    metrics.deliveryBeginsAt(acknowledged.position());
   }
 
   /** Notes that the next batch has an event of this cluster time, for the lag. */
@@ -105,6 +106,12 @@ final class BatchSender {
     long bytes = batch.bytes();
     sent = sequencer.checkpoint();
     sink.continuesFrom(acknowledged, coordinator.toResume());
+    if (!(sink instanceof BufferingSink)) {
+      metrics.storing(
+          new WrittenBatches(
+              sent, sequencer.covered(), counted, bytes, tally, nanoClock.getAsLong()),
+          acknowledged.position());
+    }
     Delivery delivery = ActivityClock.call(Activity.WRITING, () -> batch.send(sent));
     inFlight = new InFlight(delivery, sequencer.covered(), counted, bytes, tally, hasTurn);
     oldest.batchSent();
@@ -149,6 +156,7 @@ final class BatchSender {
     WrittenBatches written = uncommitted;
     if (written != null && sink instanceof BufferingSink buffering) {
       lead.confirm();
+      metrics.storing(written, acknowledged.position());
       acknowledge(written, ActivityClock.call(Activity.WRITING, buffering::commit));
       uncommitted = null;
     }

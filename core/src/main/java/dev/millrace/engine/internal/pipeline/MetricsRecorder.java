@@ -62,6 +62,9 @@ public final class MetricsRecorder {
   /** It outlives a failed start, so that the ages grow during an outage. */
   private volatile @Nullable Freshness tables;
 
+  /** The batches for whose answer the pipeline waits. It outlives a failed run. */
+  private volatile @Nullable WrittenBatches unconfirmed;
+
   public MetricsRecorder() {
     this(InstantSource.system(), IdleTimes.DEFAULT);
   }
@@ -137,15 +140,37 @@ public final class MetricsRecorder {
     lag.waiting(clusterTime);
   }
 
+  /** Notes the batches that the target is about to store after this position. */
+  void storing(WrittenBatches batches, Position after) {
+    // If they leave the position as it is, the next start cannot tell whether they were stored.
+    unconfirmed = batches.checkpoint().position().equals(after) ? null : batches;
+  }
+
+  /**
+   * Counts the batches of the last run that the target has stored, although its answer was lost.
+   */
+  void deliveryBeginsAt(Position start) {
+    WrittenBatches lost = unconfirmed;
+    unconfirmed = null;
+    if (lost != null && lost.checkpoint().position().equals(start)) {
+      count(lost);
+    }
+  }
+
   void stored(WrittenBatches stored) {
-    byCollection.add(stored.tally(), clock.instant());
-    events.add(stored.changes());
-    bytesOut.add(stored.bytes());
-    batches.increment();
+    unconfirmed = null;
+    count(stored);
     if (stored.changes() > 0) {
       outage = null;
       lastDelivery = clock.instant();
     }
+  }
+
+  private void count(WrittenBatches stored) {
+    byCollection.add(stored.tally(), clock.instant());
+    events.add(stored.changes());
+    bytesOut.add(stored.bytes());
+    batches.increment();
   }
 
   void delivered(Position through) {

@@ -260,16 +260,21 @@ final class CollectionSnapshot {
     rowsPerChunk = Math.max(MIN_ROWS, rowsPerChunk / 2);
   }
 
-  /** Records the progress of a window whose rows were emitted up to this {@code _id}. */
-  void emittedThrough(ChunkWindow window, BsonValue last) {
+  /**
+   * Records that the rows of a window up to this {@code _id} were emitted or skipped. A restart
+   * continues after that row, so the count must be stored with it.
+   *
+   * @param count the rows that were emitted since the window's progress was last recorded
+   */
+  void emittedThrough(ChunkWindow window, BsonValue last, int count) {
     window.range.range = window.range.range.through(last, false);
-    copy = copy.withRanges(rangesToStore(), copy.copied());
+    copy = copy.withRanges(rangesToStore(), copy.copied() + count);
   }
 
   /**
    * Closes a window and records its progress.
    *
-   * @param count the rows that were emitted, without those that events superseded
+   * @param count as for {@link #emittedThrough}; rows that events superseded do not count
    */
   void emitted(ChunkWindow window, Rows rows, int count) {
     RangeSnapshot range = window.range;

@@ -115,7 +115,9 @@ public final class Sequencer {
   private static final class ChunkRun implements Run {
     final ChunkWindow window;
     final ChunkRows rows;
-    int taken;
+
+    /** The emitted rows that the snapshot progress has not counted yet. */
+    int uncounted;
 
     /** The last emitted row; null once the snapshot progress has recorded its {@code _id}. */
     Change.@Nullable Read unrecorded;
@@ -202,7 +204,7 @@ public final class Sequencer {
     Change.Read row = chunk.rows.next();
     if (row == null) {
       run = null;
-      snapshotter.ended(chunk.window, chunk.rows, chunk.taken);
+      snapshotter.ended(chunk.window, chunk.rows, chunk.uncounted);
     } else if (!held.admit(row)) {
       // The hold has cancelled the snapshot, and with it the rest of this chunk.
       run = null;
@@ -406,7 +408,7 @@ public final class Sequencer {
       case Change.Streamed event -> taken(event);
       case Change.Read row -> {
         ChunkRun chunk = (ChunkRun) Objects.requireNonNull(run);
-        chunk.taken++;
+        chunk.uncounted++;
         chunk.unrecorded = row;
         commits.delivered();
         if (!chunk.rows.hasMore()) {
@@ -539,8 +541,9 @@ public final class Sequencer {
     advancePastLastEvent();
     if (run instanceof ChunkRun chunk && chunk.unrecorded != null) {
       // A chunk can span batches. A restart must not repeat the rows of this batch.
-      snapshotter.emittedThrough(chunk.window, chunk.unrecorded.id());
+      snapshotter.emittedThrough(chunk.window, chunk.unrecorded.id(), chunk.uncounted);
       chunk.unrecorded = null;
+      chunk.uncounted = 0;
     }
     baseCheckpoint = held.withFormerNames(baseCheckpoint);
     Checkpoint reached = baseCheckpoint.at(emittedThrough).with(progress.state());

@@ -236,9 +236,9 @@ final class Snapshotter {
     return new ChunkRows(context, reads, window);
   }
 
-  /** Records that the rows of a window up to this {@code _id} were emitted or skipped. */
-  void emittedThrough(ChunkWindow window, RawValue id) {
-    window.collection.emittedThrough(window, ExactBson.value(id));
+  /** See {@link CollectionSnapshot#emittedThrough}. */
+  void emittedThrough(ChunkWindow window, RawValue id, int count) {
+    window.collection.emittedThrough(window, ExactBson.value(id), count);
     progress.changed();
     delayCommitPoint(Objects.requireNonNull(window.rows));
   }
