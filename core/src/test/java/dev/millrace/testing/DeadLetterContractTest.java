@@ -214,4 +214,18 @@ public abstract class DeadLetterContractTest extends RejectionFixture {
       assertThat(log.text()).contains("Number: 1.");
     }
   }
+
+  @Test
+  void logsADocumentOnceHoweverOftenItIsRejected() {
+    try (LoggedWarnings log = new LoggedWarnings()) {
+      deliver(source.insert(ORDERS, doc(1, "bad")), source.insert(ORDERS, doc(2, "bad")));
+      deliver(source.replace(ORDERS, doc(1, "bad")), source.insert(ORDERS, doc(3, "bad")));
+      deliver(source.replace(ORDERS, doc(3, "bad")));
+      sink.close();
+
+      assertThat(log.text().lines().filter(it -> it.contains("Number: ")))
+          .map(it -> it.replaceAll(".*Number: (\\d+).*", "$1"))
+          .containsExactly("2", "1");
+    }
+  }
 }

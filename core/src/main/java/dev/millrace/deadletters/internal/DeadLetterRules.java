@@ -8,7 +8,9 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Decides when dead letters are stored, moved and deleted, and counts and logs them. A subclass
@@ -37,6 +39,10 @@ public abstract class DeadLetterRules<T, E extends Exception> {
 
   /** Counts the dead letters of each collection that has any. */
   protected abstract Map<Namespace, Long> countStored(T transaction) throws E;
+
+  /** Returns those of the ids that have a dead letter. */
+  protected abstract Set<String> among(T transaction, Namespace collection, Collection<String> ids)
+      throws E;
 
   /** Stores dead letters, each in place of an older one of its document. */
   protected abstract void put(T transaction, List<DeadLetter> deadLetters) throws E;
@@ -91,9 +97,26 @@ public abstract class DeadLetterRules<T, E extends Exception> {
     }
     List<DeadLetter> others = deadLetters.stream().filter(isRetry.negate()).toList();
     if (!others.isEmpty()) {
+      noteNew(transaction, others);
       put(transaction, others);
       others.forEach(deadLetter -> changed(deadLetter.namespace()));
-      others.forEach(it -> unlogged.put(it.address(), it.withoutDocument()));
+    }
+  }
+
+  /** A document that is rejected again keeps its one dead letter, which the log has counted. */
+  private void noteNew(T transaction, List<DeadLetter> deadLetters) throws E {
+    Map<Namespace, List<DeadLetter>> byCollection =
+        deadLetters.stream()
+            .collect(
+                Collectors.groupingBy(
+                    DeadLetter::namespace, LinkedHashMap::new, Collectors.toList()));
+    for (Map.Entry<Namespace, List<DeadLetter>> each : byCollection.entrySet()) {
+      List<String> ids = each.getValue().stream().map(DeadLetter::id).toList();
+      Set<String> known =
+          mayHaveAny(each.getKey()) ? among(transaction, each.getKey(), ids) : Set.of();
+      each.getValue().stream()
+          .filter(it -> !known.contains(it.id()))
+          .forEach(it -> unlogged.put(it.address(), it.withoutDocument()));
     }
   }
 

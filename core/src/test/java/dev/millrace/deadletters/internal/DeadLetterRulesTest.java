@@ -45,6 +45,11 @@ class DeadLetterRulesTest {
     }
 
     @Override
+    protected Set<String> among(Set<String> stored, Namespace collection, Collection<String> ids) {
+      return Set.of();
+    }
+
+    @Override
     protected void put(Set<String> stored, List<DeadLetter> letters) {}
 
     @Override

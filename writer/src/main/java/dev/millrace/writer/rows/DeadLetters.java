@@ -74,6 +74,11 @@ public final class DeadLetters extends DeadLetterRules<Records, RuntimeException
   }
 
   @Override
+  protected Set<String> among(Records records, Namespace collection, Collection<String> keys) {
+    return keys.stream().filter(versions(collection)::containsKey).collect(Collectors.toSet());
+  }
+
+  @Override
   protected void put(Records records, List<DeadLetter> deadLetters) {
     for (DeadLetter deadLetter : deadLetters) {
       records.deadLetters().put(deadLetter);

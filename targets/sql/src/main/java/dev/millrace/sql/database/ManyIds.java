@@ -56,24 +56,31 @@ public final class ManyIds {
   /**
    * @param sql ends with {@code IN}
    * @param order comes after the ids: {@code ORDER BY …}, or empty
+   * @param first the parameters before the ids
    */
   public static void select(
-      Connection connection, String sql, Collection<String> ids, String order, RowReader reader)
+      Connection connection,
+      String sql,
+      Collection<String> ids,
+      String order,
+      RowReader reader,
+      @Nullable Object... first)
       throws SQLException {
-    addSelect(connection, sql, ids, order, reader);
+    addSelect(connection, sql, ids, order, reader, first);
     StatementQueue.of(connection).await();
   }
 
   /** As {@link #select}, but the reader has all rows only after {@link StatementQueue#await}. */
   public static void addSelect(
-      Connection connection, String sql, Collection<String> ids, String order, RowReader reader)
+      Connection connection,
+      String sql,
+      Collection<String> ids,
+      String order,
+      RowReader reader,
+      @Nullable Object... first)
       throws SQLException {
     StatementQueue queue = StatementQueue.of(connection);
-    each(
-        in(sql),
-        new String[0],
-        ids,
-        (text, some) -> queue.addQuery(text + " " + order, reader, some));
+    each(in(sql), first, ids, (text, some) -> queue.addQuery(text + " " + order, reader, some));
   }
 
   private static IntFunction<String> in(String sql) {

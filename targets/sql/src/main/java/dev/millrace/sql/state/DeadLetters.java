@@ -17,9 +17,11 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -79,6 +81,20 @@ public final class DeadLetters extends DeadLetterRules<Connection, SQLException>
             "SELECT id FROM %s WHERE " + OF_COLLECTION + " AND document IS NOT NULL",
             pipeline,
             collection);
+  }
+
+  @Override
+  protected Set<String> among(Connection connection, Namespace collection, Collection<String> ids)
+      throws SQLException {
+    Set<String> found = new HashSet<>();
+    ManyIds.select(
+        connection,
+        in(connection).sql("SELECT id FROM %s WHERE " + OF_COLLECTION + " AND id IN"),
+        ids,
+        "",
+        row -> found.add(row.getString(1)),
+        in(connection).bound(pipeline, collection));
+    return found;
   }
 
   /** Returns the dead letter of a rejected row. */

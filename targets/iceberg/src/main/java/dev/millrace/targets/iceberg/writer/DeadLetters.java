@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -38,6 +39,14 @@ final class DeadLetters
   protected Map<Namespace, Long> countStored(Map<DeadLetterId, Contents.Rejected> all) {
     return all.keySet().stream()
         .collect(Collectors.groupingBy(DeadLetterId::namespace, Collectors.counting()));
+  }
+
+  @Override
+  protected Set<String> among(
+      Map<DeadLetterId, Contents.Rejected> all, Namespace collection, Collection<String> ids) {
+    return ids.stream()
+        .filter(id -> all.containsKey(new DeadLetterId(collection, id)))
+        .collect(Collectors.toSet());
   }
 
   @Override

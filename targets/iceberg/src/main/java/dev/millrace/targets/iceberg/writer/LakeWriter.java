@@ -319,7 +319,12 @@ public final class LakeWriter implements Tables<RuntimeException>, AutoCloseable
   }
 
   private void add(CollectionTable table, Map<String, Row> rows) {
-    deadLetters.accepted(deadLetters.open(), table.collection(), rows.keySet());
+    if (deadLetters.mayHaveAny(table.collection())) {
+      deadLetters.accepted(
+          deadLetters.open(),
+          table.collection(),
+          rows.keySet().stream().filter(id -> !(rows.get(id) instanceof Row.Misfit)).toList());
+    }
     rows.forEach((id, row) -> {
       switch (row) {
         case Row.Put put -> put(table, id, put);

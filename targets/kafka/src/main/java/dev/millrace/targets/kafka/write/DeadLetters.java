@@ -87,6 +87,13 @@ final class DeadLetters extends DeadLetterRules<DeadLetters.Changes, RuntimeExce
   }
 
   @Override
+  protected Set<String> among(Changes changes, Namespace collection, Collection<String> ids) {
+    return ids.stream()
+        .filter(id -> changes.has(new DeadLetterId(collection, id)))
+        .collect(Collectors.toSet());
+  }
+
+  @Override
   protected void put(Changes changes, List<DeadLetter> deadLetters) {
     deadLetters.forEach(
         deadLetter -> changes.changed.put(deadLetter.address(), Optional.of(deadLetter)));
@@ -135,6 +142,12 @@ final class DeadLetters extends DeadLetterRules<DeadLetters.Changes, RuntimeExce
   /** The dead letters that one transaction writes or deletes. */
   final class Changes {
     private final Map<DeadLetterId, Optional<DeadLetter>> changed = new LinkedHashMap<>();
+
+    private boolean has(DeadLetterId address) {
+      Optional<DeadLetter> latest =
+          changed.getOrDefault(address, Optional.ofNullable(stored.get(address)));
+      return latest.isPresent();
+    }
 
     private boolean remove(DeadLetterId address) {
       if (stored.containsKey(address)) {

@@ -119,7 +119,7 @@ public final class DeadLetters extends DeadLetterRules<ClientSession, RuntimeExc
     return counts;
   }
 
-  /** Returns those of the ids that have a dead letter. */
+  @Override
   public Set<String> among(ClientSession session, Namespace collection, Collection<String> ids) {
     return ids.isEmpty()
         ? Set.of()

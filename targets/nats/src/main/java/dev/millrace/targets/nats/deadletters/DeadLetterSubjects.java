@@ -79,9 +79,11 @@ public final class DeadLetterSubjects {
           || inFlight.stream().anyMatch(batch -> !batch.added.isEmpty());
     }
 
-    /** As {@link #add}, for a dead letter that is new, and so must be logged. */
+    /** As {@link #add}, and logs the dead letter unless its document already has one. */
     public void addRejected(OutgoingMessage message) {
-      LoggedDeadLetters.parse(message.body(), 0, "the stream").ifPresent(unlogged::add);
+      if (resolved.contains(message.subject()) || !isTracked(message.subject())) {
+        LoggedDeadLetters.parse(message.body(), 0, "the stream").ifPresent(unlogged::add);
+      }
       add(message.subject());
     }
 
@@ -91,10 +93,14 @@ public final class DeadLetterSubjects {
     }
 
     public void resolve(String subject) {
-      if (unresolvedSets().stream().anyMatch(subjects -> subjects.contains(subject))) {
+      if (isTracked(subject)) {
         added.remove(subject);
         resolved.add(subject);
       }
+    }
+
+    private boolean isTracked(String subject) {
+      return unresolvedSets().stream().anyMatch(subjects -> subjects.contains(subject));
     }
 
     private List<Set<String>> unresolvedSets() {
