@@ -190,6 +190,14 @@ public interface TableView extends AutoCloseable {
      * @param version in the format of {@link RowVersion}; null if the row has none
      */
     void row(String key, byte @Nullable [] document, @Nullable String version);
+
+    /**
+     * Receives a key that has child rows, but no row. If its document exists, the row is missing.
+     * Otherwise the child rows are left over, so by default they count as a row without a document.
+     */
+    default void orphans(String key) {
+      row(key, null, null);
+    }
   }
 
   /** Returns those of the keys whose documents have a dead letter. */

@@ -140,14 +140,24 @@ final class HashComparison {
     tables.rows(
         namespace,
         keys.stream().filter(isRead).toList(),
-        (key, json, version) -> {
-          byte[] expected = loose.get(key);
-          byte[] row =
-              json != null && expected != null && new LooseJson(leeway).areEqual(expected, json)
-                  ? expected
-                  : json;
-          rowHashes.put(key, row == null ? NO_HASH : JsonValue.hash(row, row.length));
-          since.put(key, RowVersion.time(version));
+        new TableView.Shown() {
+          @Override
+          public void row(String key, byte @Nullable [] json, @Nullable String version) {
+            byte[] expected = loose.get(key);
+            byte[] row =
+                json != null && expected != null && new LooseJson(leeway).areEqual(expected, json)
+                    ? expected
+                    : json;
+            rowHashes.put(key, row == null ? NO_HASH : JsonValue.hash(row, row.length));
+            since.put(key, RowVersion.time(version));
+          }
+
+          @Override
+          public void orphans(String key) {
+            if (!wanted.containsKey(key)) {
+              row(key, null, null);
+            }
+          }
         });
     for (RowId row : rows) {
       Expected document = wanted.get(row.key());

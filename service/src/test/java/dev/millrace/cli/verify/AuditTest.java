@@ -269,6 +269,24 @@ class AuditTest {
   }
 
   @Test
+  void aRowIsMissingAlthoughItsChildRowsRemain() throws Exception {
+    start("", sqlite(", collections: {orders: {child_tables: [items]}}"), QUICK);
+    awaitVerdict("orders", "equal");
+
+    sql(
+        "DELETE FROM orders WHERE id = '1'",
+        "UPDATE orders__items SET parent_id = '1000' WHERE parent_id = '1' AND position = 0");
+    await().until(() -> audit().path("differing").asInt() == 2);
+
+    assertThat(lines(audit().path("differences")))
+        .containsExactlyInAnyOrder("missing 1 []", "extra 1000 []");
+    assertThat(command("verify").out()).contains("\"missing\":1", "\"different\":0", "\"extra\":1");
+    assertThat(command("verify", "--id", "1").err()).contains("the target has no row");
+    assertThat(command("verify", "--repair").code()).isZero();
+    awaitVerdict("orders", "equal");
+  }
+
+  @Test
   void aRepairRestoresAChildTableAndItsPositions() throws Exception {
     start("", sqlite(", collections: {orders: {child_tables: [items]}}"), QUICK);
     for (String damage :

@@ -500,7 +500,7 @@ public final class SqlTableView implements OwnedTables {
         }
       }
     }
-    orphans.forEach(parent -> shown.row(parent, null, null));
+    orphans.forEach(shown::orphans);
   }
 
   /**
