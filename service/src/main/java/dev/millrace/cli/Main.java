@@ -1,6 +1,6 @@
 package dev.millrace.cli;
 
-import dev.millrace.cli.common.ClassArchiveRenewal;
+import dev.millrace.cli.common.CachedClasses;
 import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.ConfigFileOptions;
 import dev.millrace.cli.common.Console;
@@ -62,7 +62,7 @@ public final class Main implements Runnable {
     Locale.setDefault(Locale.ENGLISH);
     OutOfMemoryExit.install();
     HeapTrimmer.install();
-    ClassArchiveRenewal.install();
+    CachedClasses.install();
     Terminal.install();
     for (String property : List.of("millrace.cache", "millrace.state")) {
       Optional.ofNullable(System.getProperty(property))
@@ -71,6 +71,7 @@ public final class Main implements Runnable {
     }
     int code = execute(Console.system(), args);
     System.out.flush();
+    CachedClasses.update();
     System.exit(code);
   }
 

@@ -10,11 +10,15 @@ public final class StopDeadline {
 
   private volatile boolean hasStopped;
 
-  private StopDeadline() {}
+  private final long halfTimeNanos;
+
+  private StopDeadline(Duration limit) {
+    this.halfTimeNanos = System.nanoTime() + limit.toNanos() / 2;
+  }
 
   /** Halts the JVM after this time. Call it at the beginning of a shutdown hook. */
   public static StopDeadline start(Duration limit) {
-    StopDeadline deadline = new StopDeadline();
+    StopDeadline deadline = new StopDeadline(limit);
     after(limit, () -> deadline.report(limit));
     after(limit.plus(FOR_MESSAGE), () -> Runtime.getRuntime().halt(ExitCode.FAILED));
     return deadline;
@@ -26,6 +30,11 @@ public final class StopDeadline {
    */
   public void confirmStopped() {
     hasStopped = true;
+    // After a signal, main may not get that far. But the cache must not make the process miss its
+    // deadline.
+    if (halfTimeNanos - System.nanoTime() > 0) {
+      CachedClasses.update();
+    }
   }
 
   private void report(Duration limit) {

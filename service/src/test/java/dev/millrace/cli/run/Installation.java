@@ -46,14 +46,19 @@ final class Installation implements AutoCloseable {
     return manifest;
   }
 
-  /** Puts the class into the jar, because a JVM archives no classes from folders. */
-  void keepOnly(Class<?> main) throws IOException {
-    String name = main.getName().replace('.', '/') + ".class";
+  /** Puts the classes into the jar, because a JVM archives no classes from folders. */
+  void keepOnly(Class<?> main, Class<?>... used) throws IOException {
+    List<Class<?>> classes = new ArrayList<>(List.of(main));
+    Stream.of(used).forEach(it -> classes.addAll(List.of(it.getNestMembers())));
     Path file = folder.resolve("lib/millrace.jar");
-    try (JarOutputStream jar = new JarOutputStream(Files.newOutputStream(file), manifestOf(main));
-        InputStream code = main.getResourceAsStream("/" + name)) {
-      jar.putNextEntry(new JarEntry(name));
-      code.transferTo(jar);
+    try (JarOutputStream jar = new JarOutputStream(Files.newOutputStream(file), manifestOf(main))) {
+      for (Class<?> each : classes) {
+        String name = each.getName().replace('.', '/') + ".class";
+        try (InputStream code = each.getResourceAsStream("/" + name)) {
+          jar.putNextEntry(new JarEntry(name));
+          code.transferTo(jar);
+        }
+      }
     }
   }
 

@@ -3,7 +3,9 @@ package dev.millrace.cli.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
+import dev.millrace.cli.common.CachedClasses;
 import dev.millrace.testing.SystemTest;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +34,20 @@ class LauncherTest {
           ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
               .getVMOption(arguments[1])
               .getValue());
+    }
+  }
+
+  /** Keeps the class archive as Millrace does. It first deletes the files in its arguments. */
+  public static final class Caching {
+    private Caching() {}
+
+    public static void main(String[] arguments) throws IOException {
+      CachedClasses.install();
+      for (int i = 1; i < arguments.length; i++) {
+        Files.delete(Path.of(arguments[i]));
+      }
+      System.out.print("done");
+      CachedClasses.update();
     }
   }
 
@@ -130,34 +146,66 @@ class LauncherTest {
     Map<String, String> variables =
         Map.of("HOME", folder.toString(), "JAVA_OPTS", "-XX:StartFlightRecording=settings=none");
 
-    assertThat(option("AutoCreateSharedArchive", "run", variables)).isEqualTo("false");
+    assertThat(option("RecordDynamicDumpInfo", "run", variables)).isEqualTo("false");
   }
 
-  /** A JVM that is killed while it writes leaves an empty file, or zeros in place of the header. */
+  private Installation caching() throws IOException {
+    Installation installed = new Installation(folder, Caching.class);
+    installed.useControlGroups(folder.resolve("groups"));
+    installed.keepOnly(Caching.class, CachedClasses.class);
+    return installed;
+  }
+
+  /** Runs the command after a line of the shell, and checks that no trace of the cache shows. */
+  private void assertUndisturbed(Installation installed, String before, String... arguments)
+      throws Exception {
+    List<String> command =
+        new ArrayList<>(List.of("bash", "-c", before + " && exec \"$@\"", "bash"));
+    command.addAll(installed.command(arguments));
+
+    int exitCode = installed.launch(Map.of("HOME", folder.toString()), command).waitFor();
+
+    assertThat(installed.stdout() + installed.stderr()).isEqualTo("done");
+    assertThat(exitCode).isZero();
+  }
+
   @Test
-  void replacesAnUnfinishedClassArchiveAndKeepsACompleteOne() throws Exception {
-    Map<String, String> home = Map.of("HOME", folder.toString());
-    try (Installation installed = new Installation(folder, PrintOption.class)) {
-      installed.useControlGroups(folder.resolve("groups"));
-      installed.keepOnly(PrintOption.class);
-      installed.start(home, "check", "UseSerialGC").waitFor();
+  void replacesADamagedClassArchiveAndKeepsACompleteOne() throws Exception {
+    try (Installation installed = caching()) {
+      assertUndisturbed(installed, "true", "check");
       Path archive;
       try (Stream<Path> cached = Files.list(folder.resolve(".cache/millrace"))) {
-        archive = cached.findFirst().orElseThrow();
+        archive = cached.filter(it -> it.toString().endsWith(".jsa")).findFirst().orElseThrow();
       }
 
       for (int written : new int[] {0, 8192}) {
         Files.delete(archive);
         Files.write(archive, new byte[written]);
-        installed.start(home, "check", "UseSerialGC").waitFor();
+        assertUndisturbed(installed, "true", "check");
 
-        assertThat(installed.stderr()).isEmpty();
         assertThat(Files.size(archive)).isGreaterThan(written);
       }
 
       Path complete = Files.createLink(folder.resolve("complete"), archive);
-      installed.start(home, "check", "UseSerialGC").waitFor();
+      assertUndisturbed(installed, "true", "check");
       assertThat(Files.isSameFile(archive, complete)).isTrue();
+    }
+  }
+
+  @Test
+  void aCacheWithoutRoomChangesNeitherExitCodeNorOutput() throws Exception {
+    try (Installation installed = caching()) {
+      // Writes fail as on a full disk, but the free space does not show it.
+      assertUndisturbed(installed, "ulimit -f 64", "check");
+
+      assertThat(folder.resolve(".cache/millrace")).isEmptyDirectory();
+    }
+  }
+
+  @Test
+  void aCacheThatIsDeletedDuringTheRunChangesNeitherExitCodeNorOutput() throws Exception {
+    try (Installation installed = caching()) {
+      assertUndisturbed(installed, "true", "check", folder.resolve(".cache/millrace").toString());
     }
   }
 
@@ -170,7 +218,7 @@ class LauncherTest {
             "JAVA_OPTS",
             "-XX:SharedArchiveFile=" + folder.resolve("own.jsa"));
 
-    assertThat(option("AutoCreateSharedArchive", "run", variables)).isEqualTo("false");
+    assertThat(option("RecordDynamicDumpInfo", "run", variables)).isEqualTo("false");
   }
 
   @ParameterizedTest
@@ -185,7 +233,7 @@ class LauncherTest {
     Files.createDirectories(folder.resolve("groups/memory"));
     Files.writeString(folder.resolve("groups").resolve(file), limit + "\n");
 
-    String creates = option("AutoCreateSharedArchive", "check", Map.of("HOME", folder.toString()));
+    String creates = option("RecordDynamicDumpInfo", "check", Map.of("HOME", folder.toString()));
 
     assertThat(creates).isEqualTo(Boolean.toString(writes));
   }

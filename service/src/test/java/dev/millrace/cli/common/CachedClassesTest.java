@@ -9,7 +9,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class ClassArchiveRenewalTest {
+class CachedClassesTest {
   private Path archive;
 
   @BeforeEach
@@ -18,13 +18,13 @@ class ClassArchiveRenewalTest {
   }
 
   @Test
-  void replacesTheArchiveOfARunThatEndedEarly() throws IOException {
+  void replacesTheArchiveOfARunThatEndedEarly() {
     runs(1_500, 6_500, 6_600, 6_700);
     assertThat(archive).hasContent("6600 classes");
   }
 
   @Test
-  void keepsAGoodArchiveThroughShortAndSimilarRuns() throws IOException {
+  void keepsAGoodArchiveThroughShortAndSimilarRuns() {
     runs(6_500, 1_500, 7_000, 6_400);
     assertThat(archive).hasContent("6500 classes");
   }
@@ -37,14 +37,10 @@ class ClassArchiveRenewalTest {
     assertThat(archive).hasContent("6300 classes");
   }
 
-  /** As the JVM does, a run that began without an archive writes one after its shutdown hooks. */
-  private void runs(int... loadedClasses) throws IOException {
+  private void runs(int... loadedClasses) {
     for (int classes : loadedClasses) {
-      boolean isMissing = !Files.exists(archive);
-      new ClassArchiveRenewal(archive).runEnded(classes);
-      if (isMissing) {
-        Files.writeString(archive, classes + " classes");
-      }
+      new CachedClasses(archive, true, file -> Files.writeString(file, classes + " classes"))
+          .runEnded(classes);
     }
   }
 }
