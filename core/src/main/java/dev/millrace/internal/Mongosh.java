@@ -1,5 +1,6 @@
 package dev.millrace.internal;
 
+import dev.millrace.internal.advice.Unprintable;
 import dev.millrace.model.Namespace;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -16,6 +17,6 @@ public final class Mongosh {
 
   public static String quoted(String name) {
     String json = new BsonDocument("", new BsonString(name)).toJson();
-    return json.substring("{\"\": ".length(), json.length() - 1);
+    return Unprintable.escaped(json.substring("{\"\": ".length(), json.length() - 1));
   }
 }

@@ -1,6 +1,7 @@
 package dev.millrace.table;
 
 import dev.millrace.internal.Unlisted;
+import dev.millrace.internal.advice.PrintedSql;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
@@ -60,6 +61,11 @@ public interface TableUpgrade extends AutoCloseable {
 
   /** Returns the tables that still differ from the configuration. */
   List<Part> left();
+
+  /** Returns a statement of a {@link Part} as the user can run it. */
+  default String printed(String statement) {
+    return PrintedSql.withPlaceholders(statement);
+  }
 
   /** Whether the upgrade may clear values in columns, which only a new snapshot restores. */
   default boolean needsSnapshot() {

@@ -1,5 +1,6 @@
 package dev.millrace.internal.advice;
 
+import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
 /** Quotes the arguments of advised commands for a POSIX shell or fish. */
@@ -19,8 +20,19 @@ public final class Shell {
     return PLAIN_NAME.matcher(name).matches() ? name : quoted(name);
   }
 
-  /** Quotes the text, whatever it contains. */
+  /**
+   * Quotes the text, whatever it contains. {@link Unprintable} characters need {@code $'…'}, which
+   * Bash and Zsh know, and fish rejects.
+   */
   public static String quoted(String text) {
-    return "'" + text.replace("'", "'\\''") + "'";
+    return "'" + Unprintable.replace(text.replace("'", "'\\''"), Shell::betweenQuotes) + "'";
+  }
+
+  private static String betweenQuotes(int character) {
+    StringBuilder escapes = new StringBuilder("'$'");
+    for (byte each : Character.toString(character).getBytes(StandardCharsets.UTF_8)) {
+      escapes.append("\\%03o".formatted(each & 0xFF));
+    }
+    return escapes.append("''").toString();
   }
 }

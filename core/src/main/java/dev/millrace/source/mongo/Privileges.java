@@ -3,6 +3,7 @@ package dev.millrace.source.mongo;
 import com.mongodb.MongoCommandException;
 import com.mongodb.MongoException;
 import com.mongodb.client.MongoClient;
+import dev.millrace.internal.Mongosh;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
@@ -149,14 +150,17 @@ final class Privileges {
     role.append(
         "db.getSiblingDB(\"admin\").createRole({role: \"millrace\", roles: [], privileges: [");
     role.append(
-        "{resource: {db: \"%s\", collection: \"\"}, actions: [\"find\", \"changeStream\", \"listCollections\", \"collStats\"]}"
-            .formatted(database));
+        "{resource: {db: %s, collection: \"\"}, actions: [\"find\", \"changeStream\", \"listCollections\", \"collStats\"]}"
+            .formatted(Mongosh.quoted(database)));
     checkpoint.ifPresent(namespace ->
         role.append(
-            ", {resource: {db: \"%s\", collection: \"%s\"}, actions: [\"find\", \"insert\", \"update\", \"createCollection\"]}"
-                .formatted(namespace.database(), namespace.collection())));
-    return role.append("]}); db.getSiblingDB(\"%s\")".formatted(userDatabase))
-        .append(".grantRolesToUser(\"%s\", [{role: \"millrace\", db: \"admin\"}])".formatted(user))
+            ", {resource: {db: %s, collection: %s}, actions: [\"find\", \"insert\", \"update\", \"createCollection\"]}"
+                .formatted(
+                    Mongosh.quoted(namespace.database()), Mongosh.quoted(namespace.collection()))));
+    return role.append("]}); db.getSiblingDB(%s)".formatted(Mongosh.quoted(userDatabase)))
+        .append(
+            ".grantRolesToUser(%s, [{role: \"millrace\", db: \"admin\"}])"
+                .formatted(Mongosh.quoted(user)))
         .toString();
   }
 }

@@ -1,10 +1,13 @@
 package dev.millrace.cli.remove;
 
 import dev.millrace.cli.common.Console;
+import dev.millrace.internal.advice.PrintedSql;
+import dev.millrace.internal.advice.Unprintable;
 import dev.millrace.progress.TerminalText;
 import dev.millrace.progress.Wording;
 import dev.millrace.removal.internal.Inventory;
 import dev.millrace.removal.internal.TargetRecords;
+import java.nio.charset.CharsetEncoder;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -46,9 +49,9 @@ record RemovalReport(Console console, RemovedPipeline removed, String target, bo
   }
 
   void printRest(Inventory rest) {
-    list(
+    listExactly(
         "This data stays in %s:".formatted(target),
-        rest.tables().stream().map(TargetRecords.Table::label).toList());
+        rest.tables().stream().map(RemovalReport::label).toList());
     List<String> staying = new ArrayList<>(rest.staying());
     if (!removed.hasTarget()) {
       staying.add(
@@ -60,10 +63,19 @@ record RemovalReport(Console console, RemovedPipeline removed, String target, bo
       line(
           "Another pipeline that includes these collections takes their tables over within seconds. Before you drop a table, check that this command still lists it.");
     }
-    list(
+    listExactly(
         "To DELETE the data too, run the following in %s. Then run this command again, which deletes the rest:"
             .formatted(target),
-        rest.tables().stream().flatMap(it -> it.dropCommands().stream()).toList());
+        rest.tables().stream()
+            .filter(this::hasPrintableCommands)
+            .flatMap(it -> it.dropCommands().stream())
+            .toList());
+    listExactly(
+        "Millrace cannot print a command for the following, because of a character in the name. To DELETE them, use a tool that lists them:",
+        rest.tables().stream()
+            .filter(it -> !hasPrintableCommands(it))
+            .map(RemovalReport::label)
+            .toList());
     if (removed.isConfigured()) {
       line("");
       line(
@@ -80,6 +92,26 @@ record RemovalReport(Console console, RemovedPipeline removed, String target, bo
     if (!items.isEmpty()) {
       line(heading);
       items.forEach(it -> line("  " + it));
+    }
+  }
+
+  private static String label(TargetRecords.Table table) {
+    return Unprintable.escaped(table.label());
+  }
+
+  /** The stream prints a question mark for each character that its encoding lacks. */
+  private boolean hasPrintableCommands(TargetRecords.Table table) {
+    CharsetEncoder encoder = console.data().charset().newEncoder();
+    return table.dropCommands().stream()
+        .allMatch(it ->
+            !Unprintable.isIn(it) && !it.contains(PrintedSql.PLACEHOLDER) && encoder.canEncode(it));
+  }
+
+  /** Bypasses the completion of advice, which could take a name for a command or a setting. */
+  private void listExactly(String heading, List<String> items) {
+    if (!items.isEmpty()) {
+      line(heading);
+      items.forEach(it -> console.data().println("  " + it));
     }
   }
 

@@ -53,9 +53,9 @@ record ColumnJoins(DeclaredTables tables, List<String> requested) {
                 .formatted(
                     spare.name(),
                     table,
-                    dialect().quoted(table),
-                    dialect().quotedColumn(spare.name()),
-                    spare.constantDefault().orElse("NULL"),
+                    dialect().printedTable(table),
+                    dialect().printed(dialect().quotedColumn(spare.name())),
+                    dialect().printed(spare.constantDefault().orElse("NULL")),
                     spare.hasComputedDefault()
                         ? ". If the column is NOT NULL, remove that constraint until the snapshot is complete"
                         : ""));

@@ -155,6 +155,11 @@ public final class SqlTableUpgrade implements TableUpgrade {
   }
 
   @Override
+  public String printed(String statement) {
+    return dialect().printed(statement);
+  }
+
+  @Override
   public List<Part> left() {
     conversions =
         database.read(

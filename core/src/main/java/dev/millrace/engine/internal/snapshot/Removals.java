@@ -1,5 +1,6 @@
 package dev.millrace.engine.internal.snapshot;
 
+import dev.millrace.internal.advice.Shell;
 import dev.millrace.internal.log.WarnOnce;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Change;
@@ -184,7 +185,7 @@ final class Removals {
             keptRows.ofDeletedDocuments()
                 ? ""
                 : " Rows whose delete Millrace has missed, or that a new filter excludes, stay too.",
-            name)
+            Shell.word(name.toString()))
         .risk(Warning.Risk.DELETES);
   }
 }

@@ -1,5 +1,6 @@
 package dev.millrace.targets.nats;
 
+import dev.millrace.internal.advice.Shell;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Change;
 import dev.millrace.model.Finding;
@@ -106,7 +107,7 @@ public final class JetStreamCheck {
                   stream.mark().stream())
               .advice(
                   "Let that stream source from this one instead: `nats stream add NAME --source {}`",
-                  stream.mark().stream())
+                  Shell.word(stream.mark().stream()))
               .risk(Warning.Risk.DELETES)
               .finding());
     }
@@ -123,7 +124,7 @@ public final class JetStreamCheck {
                 "stream %s already exists with %d"
                     .formatted(stream.mark().stream(), stream.replicas()),
                 "Run `nats stream edit %s --replicas %d`"
-                    .formatted(stream.mark().stream(), config.replicas()))
+                    .formatted(Shell.word(stream.mark().stream()), config.replicas()))
             .at("sink.replicas"));
   }
 
@@ -131,7 +132,7 @@ public final class JetStreamCheck {
     return Finding.warning(
         "MR-NATS-NOT-ATOMIC",
         "stream %s does not allow atomic batches, and the NATS user of Millrace may not change the stream, so a failure can leave part of a transaction in it. To prevent this: `nats stream edit %s --allow-batch`"
-            .formatted(stream, stream));
+            .formatted(stream, Shell.word(stream)));
   }
 
   private static Finding summary(

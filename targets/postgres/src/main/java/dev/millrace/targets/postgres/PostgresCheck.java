@@ -1,6 +1,6 @@
 package dev.millrace.targets.postgres;
 
-import static dev.millrace.targets.postgres.rows.Identifiers.quote;
+import static dev.millrace.targets.postgres.rows.Identifiers.printed;
 
 import dev.millrace.model.Finding;
 import dev.millrace.model.Finding.Level;
@@ -63,8 +63,8 @@ public final class PostgresCheck {
         "MR-POSTGRES-PRIVILEGE",
         exists
             ? "user %s cannot create tables in schema %s of %s: run GRANT USAGE, CREATE ON SCHEMA %s TO %s"
-                .formatted(user, schema, name, quote(schema), quote(user))
+                .formatted(user, schema, name, printed(schema), printed(user))
             : "schema %s does not exist in %s, and user %s cannot create it: run CREATE SCHEMA %s AUTHORIZATION %s"
-                .formatted(schema, name, user, quote(schema), quote(user)));
+                .formatted(schema, name, user, printed(schema), printed(user)));
   }
 }

@@ -1,5 +1,6 @@
 package dev.millrace.sql.database;
 
+import dev.millrace.internal.advice.PrintedSql;
 import dev.millrace.writer.columns.ColumnNames;
 import java.util.List;
 
@@ -50,6 +51,16 @@ public interface Dialect extends ColumnNames {
 
   /** Quotes a table's name for use in SQL, and adds the schema if the database has schemas. */
   String quoted(String table);
+
+  /** Returns SQL, or a part of it, as a message must have it for the user to run. */
+  default String printed(String sql) {
+    return PrintedSql.withPlaceholders(sql);
+  }
+
+  /** As {@link #quoted}, for a statement that the user runs. */
+  default String printedTable(String table) {
+    return printed(quoted(table));
+  }
 
   /** Names one of Millrace's own tables in a message, with its schema if that is a separate one. */
   default String shown(String table) {

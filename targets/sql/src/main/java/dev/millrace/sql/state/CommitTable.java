@@ -69,7 +69,7 @@ public final class CommitTable extends CommitPoints<Connection, SQLException> {
                 it.reason())
             .advice(
                 "To add it yourself before that, run: ALTER TABLE {} ADD COLUMN {}",
-                dialect.quoted(NAME),
+                dialect.printedTable(NAME),
                 EXACT)
             .log(CommitTable.class));
     return refusal.isEmpty();

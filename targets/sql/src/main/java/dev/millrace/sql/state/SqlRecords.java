@@ -79,7 +79,7 @@ public final class SqlRecords implements TargetRecords {
                   new Table(
                       key,
                       "table " + name,
-                      List.of("DROP TABLE %s;".formatted(dialect.quoted(name)))));
+                      List.of("DROP TABLE %s;".formatted(dialect.printedTable(name)))));
             }
           }
           return tables;

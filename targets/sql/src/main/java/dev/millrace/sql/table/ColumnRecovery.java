@@ -277,8 +277,8 @@ final class ColumnRecovery {
                         database,
                         column.name(),
                         table.name(),
-                        dialect.quoted(table.name()),
-                        dialect.quotedColumn(column.name()))));
+                        dialect.printedTable(table.name()),
+                        dialect.printed(dialect.quotedColumn(column.name())))));
   }
 
   /** A column whose SQL type the settings name is declared, and not altered. */

@@ -437,7 +437,7 @@ public final class ColumnWarnings {
                 table)
             .advice(
                 "To remove all deleted rows, run DELETE FROM {table} WHERE deleted_at IS NOT NULL",
-                dialect.quoted(table))
+                dialect.printedTable(table))
             .risk(Warning.Risk.EXPOSES));
   }
 
@@ -449,7 +449,8 @@ public final class ColumnWarnings {
                 table,
                 names(columns))
             .advice(
-                "If the fields were private from the start, do nothing. Otherwise run {}", removal)
+                "If the fields were private from the start, do nothing. Otherwise run {}",
+                dialect.printed(removal))
             .risk(Warning.Risk.EXPOSES));
   }
 
@@ -462,8 +463,8 @@ public final class ColumnWarnings {
                 paths)
             .advice(
                 "If the fields were private from the start, do nothing. If you made them private later, let a snapshot complete (`millrace snapshot`). If clear values remain, run DELETE FROM {table} WHERE {}",
-                dialect.quoted(table),
-                condition)
+                dialect.printedTable(table),
+                dialect.printed(condition))
             .about(namespace)
             .risk(Warning.Risk.EXPOSES));
   }
@@ -487,8 +488,8 @@ public final class ColumnWarnings {
                 table)
             .advice(
                 "To remove these states, run DELETE FROM {table} WHERE {}",
-                dialect.quoted(table),
-                condition)
+                dialect.printedTable(table),
+                dialect.printed(condition))
             .about(namespace)
             .risk(Warning.Risk.EXPOSES));
   }
@@ -499,7 +500,7 @@ public final class ColumnWarnings {
                 dialect.code("PRIVATE-KEPT"),
                 "the rows of table {table} WHERE {} can have clear values of private fields, because {}",
                 table,
-                condition,
+                dialect.printed(condition),
                 areKeptBySettings
                     ? "the settings keep them and a snapshot cannot read their documents. Update them yourself, or DELETE them with `millrace snapshot --overwrite`"
                     : "the table rejects the new versions of their documents. Run `millrace deadletters list` and remove the cause, or update these rows yourself")
@@ -515,7 +516,7 @@ public final class ColumnWarnings {
                 namespace)
             .advice(
                 "If a pipeline still writes to the table, let a snapshot complete (`millrace snapshot`). Otherwise run DELETE FROM {table}, and remove its child rows and dead letters too",
-                dialect.quoted(table))
+                dialect.printedTable(table))
             .risk(Warning.Risk.EXPOSES));
   }
 

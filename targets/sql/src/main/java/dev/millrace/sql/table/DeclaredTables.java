@@ -63,7 +63,7 @@ public record DeclaredTables(Dialect dialect, Connection connection, String pipe
         throw Failure.fatal(
             dialect.code("TABLE"),
             "column %1$s of table %2$s has type %3$s, but Millrace needs text there. Run ALTER TABLE %4$s ALTER %1$s TYPE text. To get the field %1$s in a column of another type, declare %1$s_; for MongoDB's id, declare _id"
-                .formatted(column.name(), table, column.sqlType(), dialect.quoted(table)));
+                .formatted(column.name(), table, column.sqlType(), dialect.printedTable(table)));
       }
     }
   }

@@ -1,5 +1,6 @@
 package dev.millrace.targets.crate.writing;
 
+import dev.millrace.internal.advice.PrintedSql;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
@@ -56,7 +57,9 @@ public final class ForeignTables {
             "Millrace renamed table {table} to {name}, because it does not have the primary key and the columns that Millrace requires, and creates a new table. The old rows are kept",
             quoted(name),
             quoted(aside))
-        .advice("When you no longer need them, run: DROP TABLE {};", quoted(aside))
+        .advice(
+            "When you no longer need them, run: DROP TABLE {};",
+            PrintedSql.withPlaceholders(quoted(aside)))
         .log(ForeignTables.class);
   }
 
@@ -122,7 +125,10 @@ public final class ForeignTables {
         Failure.fatal(
             "MR-CRATE-TABLE",
             "table %s does not have the primary key `oid` and an OBJECT column `data`. Tables of the Python relay lack the key: in such a table Millrace would store rows twice and lose changes. Run `millrace cdc-relay --replace-table` (in a file: `on_foreign_table: set_aside`), which renames the table and keeps its column types. Or run %s; or DROP TABLE %s; and start again. Millrace then takes a snapshot into a new table"
-                .formatted(quoted(name), rename(name, freeName(name)), quoted(name))));
+                .formatted(
+                    quoted(name),
+                    PrintedSql.withPlaceholders(rename(name, freeName(name))),
+                    PrintedSql.withPlaceholders(quoted(name)))));
   }
 
   private String rename(String from, String to) {

@@ -2,6 +2,7 @@ package dev.millrace.targets.kafka.client;
 
 import dev.millrace.internal.NativeLibraries;
 import dev.millrace.internal.Refusal;
+import dev.millrace.internal.advice.Shell;
 import dev.millrace.internal.net.ConnectionProblem;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
@@ -246,7 +247,7 @@ public final class KafkaErrors {
 
   private static String aclAdvice(KafkaSettings config, String what) {
     return "Allow it: `kafka-acls.sh --bootstrap-server %s --add --allow-principal User:NAME %s`"
-        .formatted(config.servers().getFirst(), what);
+        .formatted(Shell.word(config.servers().getFirst()), what);
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.millrace.targets.mongodb.writing;
 
 import com.mongodb.MongoCredential;
 import com.mongodb.MongoException;
+import dev.millrace.internal.Mongosh;
 import dev.millrace.internal.log.Phrase;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Failure;
@@ -102,11 +103,12 @@ public final class CollectionErrors {
       return "In Atlas, under Database Access, give the user `readWrite` on " + database;
     }
     MongoCredential login = ConnectionStrings.settings(uri).build().getCredential();
-    return "Run in mongosh as an administrator: db.getSiblingDB(\"%s\").grantRolesToUser(\"%s\", [{role: \"readWrite\", db: \"%s\"}])"
+    return "Run in mongosh as an administrator: db.getSiblingDB(%s).grantRolesToUser(%s, [{role: \"readWrite\", db: %s}])"
         .formatted(
-            login == null ? "admin" : login.getSource(),
-            login == null || login.getUserName() == null ? "USER" : login.getUserName(),
-            database);
+            Mongosh.quoted(login == null ? "admin" : login.getSource()),
+            Mongosh.quoted(
+                login == null || login.getUserName() == null ? "USER" : login.getUserName()),
+            Mongosh.quoted(database));
   }
 
   /** Logs that the collection is suspended. */

@@ -115,9 +115,9 @@ public final class StreamSetup {
                 view.subjects(),
                 missing.getFirst(),
                 obstacle,
-                stream,
+                Shell.word(stream),
                 Shell.quoted(String.join(",", view.subjectsWith(List.of(prefix + ".>")))),
-                domain.isEmpty() ? "" : " --js-domain " + domain));
+                domain.isEmpty() ? "" : " --js-domain " + Shell.word(domain)));
   }
 
   private StreamView create(int replicas) {
@@ -167,21 +167,22 @@ public final class StreamSetup {
   private MillraceException mayNotCreate() {
     return Failure.transientFailure(
         "MR-NATS-PERMISSION",
-        "stream %s does not exist at %s, and the NATS user of Millrace may not create it: allow \"%s\" in the user's `publish` permissions, or create the stream: `nats stream add %s --subjects '%s.>' --defaults`"
+        "stream %s does not exist at %s, and the NATS user of Millrace may not create it: allow \"%s\" in the user's `publish` permissions, or create the stream: `nats stream add %s --subjects %s --defaults`"
             .formatted(
                 stream,
                 session.where(),
                 admin.address().api("STREAM.CREATE." + stream),
-                stream,
-                prefix),
+                Shell.word(stream),
+                Shell.quoted(prefix + ".>")),
         null);
   }
 
   private MillraceException accountLimitError(String reason) {
     return Failure.transientFailure(
         "MR-NATS-ACCOUNT-LIMIT",
-        "the limits of the NATS account at %s do not let Millrace create stream %s: %s. Raise the limits, or create the stream with a size limit: `nats stream add %s --subjects '%s.>' --max-bytes 10GB --defaults`"
-            .formatted(session.where(), stream, reason, stream, prefix),
+        "the limits of the NATS account at %s do not let Millrace create stream %s: %s. Raise the limits, or create the stream with a size limit: `nats stream add %s --subjects %s --max-bytes 10GB --defaults`"
+            .formatted(
+                session.where(), stream, reason, Shell.word(stream), Shell.quoted(prefix + ".>")),
         null);
   }
 
@@ -217,7 +218,8 @@ public final class StreamSetup {
               "MR-NATS-NOT-ATOMIC",
               "stream {} does not allow atomic batches, and the NATS user of Millrace may not change the stream. Millrace sends single messages instead, so a failure can leave part of a batch in the stream",
               stream)
-          .advice("To allow atomic batches: `nats stream edit {} --allow-batch`", stream)
+          .advice(
+              "To allow atomic batches: `nats stream edit {} --allow-batch`", Shell.word(stream))
           .log(StreamSetup.class);
       return view;
     }

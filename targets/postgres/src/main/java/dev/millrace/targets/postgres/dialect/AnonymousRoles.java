@@ -43,7 +43,7 @@ public final class AnonymousRoles {
           "new table {} is closed to {}, despite the default privileges. To let anonymous visitors read it, run: GRANT SELECT ON {} TO {}",
           table,
           names,
-          dialect.quoted(table),
+          dialect.printedTable(table),
           names);
     }
   }

@@ -1,6 +1,7 @@
 package dev.millrace.targets.postgres.dialect;
 
 import dev.millrace.internal.advice.Command;
+import dev.millrace.internal.advice.Shell;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
@@ -126,7 +127,7 @@ record PostgresConstraints(PostgresDialect dialect) implements SqlConstraints {
             "They stay wrong even if an import restores the rows of table {table}. To prevent that, create the key again without {}. To repair the rows, run `millrace snapshot {collection}`",
             key.referenced(),
             action,
-            collection)
+            Shell.word(collection.toString()))
         .about(collection)
         .risk(Warning.Risk.DELETES)
         .finding();

@@ -1,5 +1,6 @@
 package dev.millrace.targets.postgres.dialect;
 
+import dev.millrace.internal.advice.PrintedSql;
 import dev.millrace.sql.database.ColumnValues;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.database.SqlConstraints;
@@ -94,6 +95,11 @@ public record PostgresDialect(String schema, String recordsSchema, ServerEncodin
   @Override
   public String code(String problem) {
     return "MR-POSTGRES-" + problem;
+  }
+
+  @Override
+  public String printed(String sql) {
+    return PrintedSql.withEscapes(sql);
   }
 
   @Override

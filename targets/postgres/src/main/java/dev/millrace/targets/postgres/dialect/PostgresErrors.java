@@ -1,6 +1,6 @@
 package dev.millrace.targets.postgres.dialect;
 
-import static dev.millrace.targets.postgres.rows.Identifiers.quote;
+import static dev.millrace.targets.postgres.rows.Identifiers.printed;
 
 import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.database.SkippedWrites;
@@ -41,7 +41,7 @@ record PostgresErrors(PostgresDialect dialect) implements SqlErrors {
   @Override
   public String remedy(Connection connection, SQLException failure, String table)
       throws SQLException {
-    String user = quote(connection.getMetaData().getUserName());
+    String user = printed(connection.getMetaData().getUserName());
     if (RowPolicies.isViolated(failure)) {
       return RowPolicies.remedy(dialect.quoted(table), user);
     }
@@ -52,18 +52,18 @@ record PostgresErrors(PostgresDialect dialect) implements SqlErrors {
       case "42501" ->
           dialect.metadata().exists(connection, table)
               ? "Run GRANT SELECT, INSERT, UPDATE, DELETE ON %s TO %s"
-                  .formatted(dialect.quoted(table), user)
+                  .formatted(dialect.printedTable(table), user)
               : "Run GRANT USAGE, CREATE ON SCHEMA %s TO %s"
-                  .formatted(quote(dialect.schemaOf(table)), user);
+                  .formatted(printed(dialect.schemaOf(table)), user);
       case PostgresFailures.LOCK_NOT_AVAILABLE ->
-          "To find the session that locks the table, run SELECT pid FROM pg_locks WHERE granted AND relation = '%s'::regclass"
-              .formatted(dialect.quoted(table).replace("'", "''"));
+          "To find the session that locks the table, run SELECT pid FROM pg_locks WHERE granted AND relation = %s::regclass"
+              .formatted(dialect.printed("'" + dialect.quoted(table).replace("'", "''") + "'"));
       case "57014" ->
           "One row takes longer than the time limit. Run ALTER ROLE %s SET statement_timeout = '1min'"
               .formatted(user);
       case "42703" ->
           "Restore the column, or run DROP TABLE %s: Millrace creates the table again"
-              .formatted(dialect.quoted(table));
+              .formatted(dialect.printedTable(table));
       default -> "";
     };
   }
@@ -83,7 +83,7 @@ record PostgresErrors(PostgresDialect dialect) implements SqlErrors {
             dialect.quoted(table));
     return statements.isEmpty() || statements.size() > MAX_STATEMENTS
         ? PostgresFailures.OWNERSHIP_ADVICE
-        : "Run " + String.join("; ", statements);
+        : "Run " + dialect.printed(String.join("; ", statements));
   }
 
   @Override

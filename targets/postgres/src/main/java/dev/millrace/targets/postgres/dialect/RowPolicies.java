@@ -1,5 +1,6 @@
 package dev.millrace.targets.postgres.dialect;
 
+import dev.millrace.internal.advice.PrintedSql;
 import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.database.SqlConstraints.Access;
 import dev.millrace.sql.database.SqlConstraints.Command;
@@ -100,6 +101,6 @@ final class RowPolicies {
 
   static String remedy(String quotedTable, String quotedUser) {
     return "Run CREATE POLICY millrace ON %s TO %s USING (true), and exempt this user from restrictive policies"
-        .formatted(quotedTable, quotedUser);
+        .formatted(PrintedSql.withEscapes(quotedTable), PrintedSql.withEscapes(quotedUser));
   }
 }

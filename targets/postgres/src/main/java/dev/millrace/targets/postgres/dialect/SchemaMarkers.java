@@ -1,5 +1,6 @@
 package dev.millrace.targets.postgres.dialect;
 
+import static dev.millrace.targets.postgres.rows.Identifiers.printed;
 import static dev.millrace.targets.postgres.rows.Identifiers.quote;
 
 import dev.millrace.model.Failure;
@@ -143,7 +144,7 @@ public final class SchemaMarkers {
 
   private static String adviceAfterRename(String place, String marker, String old, String next) {
     return ". Only if you have renamed schema %s to %s, run ALTER VIEW %s.%s RENAME COLUMN %s TO %s"
-        .formatted(old, next, quote(place), marker, quote(old), quote(next));
+        .formatted(old, next, printed(place), marker, printed(old), printed(next));
   }
 
   private static MillraceException refusal(String message) {
