@@ -113,7 +113,7 @@ public final class PostgresCodes implements CodeSection {
         new Code(
             "MR-POSTGRES-STALLED",
             Reaction.CONTINUES,
-            "Millrace has ended another session of Millrace that was idle in a transaction, such as that of a frozen instance.",
+            "Millrace has ended another session of Millrace that blocked it and was idle in a transaction, such as that of a frozen instance.",
             "Nothing."));
   }
 }

@@ -7,6 +7,7 @@ import dev.millrace.sink.internal.TransactionLock;
 import dev.millrace.sql.database.EarlyWrites;
 import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.database.ReadAhead;
+import dev.millrace.sql.database.StatementQueue;
 import dev.millrace.table.RowKey;
 import dev.millrace.targets.postgres.connection.ConnectionFailures;
 import dev.millrace.targets.postgres.connection.PostgresFailures;
@@ -43,8 +44,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A process that freezes in a transaction keeps the lock on its pipeline's row in {@code
  * millrace_state}, and its connection may stay open forever. So the server ends a session of
- * Millrace that is idle in a transaction for ten seconds. Also, if another instance times out
- * waiting for a lock, it ends the sessions of Millrace that have been stalled for over a second.
+ * Millrace that is idle in a transaction for ten seconds. Also, a start ends the {@link
+ * StalledSessions} that block it.
  */
 final class PostgresDatabase implements SideDatabase {
   /**
@@ -70,6 +71,7 @@ final class PostgresDatabase implements SideDatabase {
   /** Aborts the connection if the server stops answering during a transaction. */
   private final SilenceGuard guard;
 
+  private final StalledSessions stalled;
   private final PipelinedStatements statements;
   private final Connection connection;
 
@@ -101,6 +103,7 @@ final class PostgresDatabase implements SideDatabase {
     this.pipeline = pipeline;
     this.session = session;
     this.guard = new SilenceGuard(() -> this.session, name);
+    this.stalled = new StalledSessions(dialect, name);
     int sideConnections = config.snapshotConnections() - 1;
     this.readers = new Readers(url, pipeline, config.readAheadConnections(), sideConnections);
     this.sides =
@@ -183,6 +186,7 @@ final class PostgresDatabase implements SideDatabase {
     write(
         "creating the schema in",
         it -> {
+          stalled.watch(it, session);
           dialect.locks().lockSetup(it);
           locks.read(it);
           runsPipeline = true;
@@ -312,14 +316,14 @@ final class PostgresDatabase implements SideDatabase {
 
   /**
    * Closes the side connections unless a snapshot still uses them. If one of them has broken, this
-   * also ends stalled sessions, because its session may still hold locks on the server.
+   * also ends its session, which may still hold locks on the server.
    */
   @Override
   public void afterBatch(boolean isSnapshotPending) {
     sides.trim(isSnapshotPending);
     if (sides.takeLostSession()) {
       transactions.run(() -> {
-        endStalledSessions();
+        aboutStalledSessions(() -> stalled.endLostSides(connection));
         return true;
       });
     }
@@ -352,7 +356,7 @@ final class PostgresDatabase implements SideDatabase {
       }
     } catch (SQLException e) {
       if (PostgresFailures.state(e).equals(PostgresFailures.LOCK_NOT_AVAILABLE)) {
-        endStalledSessions();
+        aboutStalledSessions(() -> stalled.watch(connection, session));
       } else if (PostgresFailures.state(e).equals(PostgresFailures.OUT_OF_MEMORY)) {
         locks.exceeded();
       }
@@ -380,9 +384,10 @@ final class PostgresDatabase implements SideDatabase {
     }
   }
 
-  private void endStalledSessions() {
+  /** Runs the task in a transaction of its own, whose failure must not hide that of the work. */
+  private void aboutStalledSessions(StatementQueue.Task task) {
     try {
-      StalledSessions.end(connection, dialect, name);
+      task.run();
     } catch (SQLException e) {
       LOG.debug("looking for stalled sessions", e);
     } finally {
@@ -460,7 +465,7 @@ final class PostgresDatabase implements SideDatabase {
           e);
     }
     if (dialect.errors().isTransactionTimeout(e)) {
-      return PostgresFailures.timedOut(e, doing, name, Identifiers.quote(user));
+      return PostgresFailures.timedOut(e, doing, name, Identifiers.printed(user));
     }
     return closed
         ? Failure.transientFailure(
@@ -475,6 +480,7 @@ final class PostgresDatabase implements SideDatabase {
     sides.close();
     readers.close();
     guard.close();
+    stalled.close();
     session.abort();
   }
 

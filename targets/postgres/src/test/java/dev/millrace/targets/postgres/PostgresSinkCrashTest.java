@@ -12,6 +12,7 @@ import dev.millrace.model.Term;
 import dev.millrace.sink.Sink;
 import dev.millrace.sql.EndlessDelivery;
 import dev.millrace.sql.Reading;
+import dev.millrace.sql.database.Queries;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Repetition;
@@ -19,6 +20,8 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Optional;
@@ -126,6 +129,39 @@ class PostgresSinkCrashTest {
 
       assertThat(lines("SELECT term FROM millrace_state")).containsExactly("2");
     }
+  }
+
+  @Test
+  void endsOnlyTheStalledSessionThatBlocksIt() throws Exception {
+    try (Sink sink = schema.config(EndlessDelivery.tables("NONE")).open(EndlessDelivery.PIPELINE)) {
+      sink.fence(new Term(1), Optional.empty());
+    }
+    String elsewhere = Lab.freshName("elsewhere");
+    Lab.postgres().createDatabase(elsewhere);
+    try (Connection ofOtherDatabase = DriverManager.getConnection(Lab.postgres().url(elsewhere));
+        Connection verify = schema.connect();
+        Connection ofOtherPipeline = schema.connect();
+        Connection frozen = schema.connect();
+        Sink next = schema.config(EndlessDelivery.tables("NONE")).open(EndlessDelivery.PIPELINE)) {
+      stall(ofOtherDatabase, "billing", "SELECT pg_advisory_xact_lock(hashtext('millrace'))");
+      stall(verify, EndlessDelivery.PIPELINE, "SELECT 1 FROM millrace_state");
+      stall(ofOtherPipeline, "billing", "UPDATE millrace_state SET term = term WHERE false");
+      stall(frozen, EndlessDelivery.PIPELINE, "UPDATE millrace_state SET term = term");
+
+      await().ignoreExceptions().untilAsserted(() -> next.fence(new Term(2), Optional.empty()));
+
+      assertThat(List.of(ofOtherDatabase, verify, ofOtherPipeline))
+          .allSatisfy(it -> Queries.execute(it, "SELECT 1"));
+      assertThatThrownBy(() -> Queries.execute(frozen, "SELECT 1"))
+          .isInstanceOf(SQLException.class);
+    }
+  }
+
+  /** Leaves the session idle in a transaction, under the application name of a pipeline. */
+  private static void stall(Connection session, String pipeline, String sql) throws SQLException {
+    Queries.execute(session, "SET application_name = 'millrace %s'".formatted(pipeline));
+    session.setAutoCommit(false);
+    Queries.execute(session, sql);
   }
 
   /** Whoever writes there from now on waits, having written its checkpoint before. */

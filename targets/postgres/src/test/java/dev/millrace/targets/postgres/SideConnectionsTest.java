@@ -270,8 +270,13 @@ class SideConnectionsTest {
     Delivery delivery = sendToGates(4);
     terminate(sessions("NOT " + IS_MAIN).getFirst());
     PostgresTarget config = schema.config(ColumnSetup.settings(settings));
-    try (Connection stalled = PostgresSession.connect(config.driverUrl(schema.name()))) {
+    try (Connection stalled = PostgresSession.connect(config.driverUrl(schema.name()));
+        Connection verify = PostgresSession.connect(config.driverUrl(schema.name()))) {
+      verify.setAutoCommit(false);
+      Queries.execute(verify, "SELECT 1 FROM %s.millrace_state".formatted(schema.name()));
       stalled.setAutoCommit(false);
+      Queries.execute(
+          stalled, "SELECT 1 FROM %s.millrace_state FOR KEY SHARE".formatted(schema.name()));
       String itself = "pid = " + Queries.texts(stalled, "SELECT pg_backend_pid()").getFirst();
       await()
           .until(
@@ -280,6 +285,7 @@ class SideConnectionsTest {
       finish(delivery);
 
       await().until(() -> sessions(itself).isEmpty());
+      assertThat(Queries.any(verify, "SELECT 1")).isTrue();
     }
   }
 

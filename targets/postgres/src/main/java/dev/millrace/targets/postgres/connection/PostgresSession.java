@@ -190,6 +190,11 @@ public final class PostgresSession {
     return pooled;
   }
 
+  /** Behind a pooler, it is that of the first transaction only. */
+  int processId() {
+    return processId;
+  }
+
   public Connection driver() {
     return driver;
   }
@@ -265,7 +270,7 @@ WHERE usename = session_user AND datname = current_database()
     }
   }
 
-  private Connection connectBriefly() throws SQLException {
+  Connection connectBriefly() throws SQLException {
     return connect(url, Map.of("connectTimeout", PROBE_SECONDS, "socketTimeout", PROBE_SECONDS));
   }
 
