@@ -307,6 +307,18 @@ public abstract class CheckpointStoreContractTest {
   }
 
   @Test
+  void aCommandGetsATermOnlyAfterTheOneThatItHasSeen() {
+    StoredStop.Keeper command = (StoredStop.Keeper) open();
+    Term seen = command.beginAfterTerm(Term.NONE, OTHER).term();
+    Term started = open().begin(OWNER).term();
+
+    assertFailsWith(Failure.Fenced.class, () -> command.beginAfterTerm(seen, OTHER));
+
+    assertThat(open().read()).contains(new Stored(started, Optional.empty(), Optional.of(OWNER)));
+    assertThat(command.beginAfterTerm(started, OTHER).term()).isEqualTo(started.next());
+  }
+
+  @Test
   void aStoredStopFencesTheLastWriterAndRefusesEachStartUntilItIsLifted() {
     CheckpointStore running = open();
     Checkpoint saved = next(running.begin(OWNER).term());

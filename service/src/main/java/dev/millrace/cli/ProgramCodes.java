@@ -54,8 +54,8 @@ public final class ProgramCodes implements CodeSection {
         new Code(
             "MR-RUNNING",
             Reaction.REFUSES,
-            "The pipeline, or the member of the cluster, is running.",
-            "Stop the pipeline with `millrace stop`, or end the process of the member."),
+            "The pipeline, or the member of the cluster, is running. Or the pipeline was started while a command that needs it stopped was asking or working.",
+            "Stop the pipeline with `millrace stop`, or end the process of the member. Then run the command again."),
         new Code(
             "MR-JAVA",
             Reaction.REFUSES,

@@ -1,5 +1,8 @@
 package dev.millrace.cli;
 
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import dev.millrace.cli.common.Confirmation;
 import dev.millrace.cli.common.Console;
 import dev.millrace.testing.Patience;
 import java.io.ByteArrayOutputStream;
@@ -8,8 +11,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.function.Executable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -27,13 +32,29 @@ public record Ran(int code, String out, String err) {
   }
 
   public static Ran with(Map<String, String> environment, List<String> line) {
+    return with(environment, Confirmation.TERMINAL, line);
+  }
+
+  /** Answers each question with "yes", after something else has happened. */
+  public static Ran confirmedAfter(Executable meanwhile, List<String> line) {
+    Confirmation late =
+        new Confirmation(() -> {
+          assertThatCode(meanwhile::execute).doesNotThrowAnyException();
+          return Optional.of(true);
+        });
+    return with(Map.of(), late, line);
+  }
+
+  private static Ran with(
+      Map<String, String> environment, Confirmation answers, List<String> line) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     Console console =
         new Console(
-            environment,
-            new PrintStream(out, true, StandardCharsets.UTF_8),
-            new PrintStream(err, true, StandardCharsets.UTF_8));
+                environment,
+                new PrintStream(out, true, StandardCharsets.UTF_8),
+                new PrintStream(err, true, StandardCharsets.UTF_8))
+            .with(answers);
     String[] words = line.toArray(String[]::new);
     CommandLine parser = Main.commandLine(console, words);
     // The help must show the product's defaults.

@@ -145,7 +145,7 @@ class LogRemovalTest {
               Optional::empty);
       Term term = store.begin(new CheckpointStore.Owner("test", "")).term();
 
-      removal.run(term, true);
+      removal.run(term, true, removal.inventory());
 
       assertThat(plugin.fences()).containsExactly(term);
       assertThat(hasPosition(printing)).isFalse();

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.function.Executable;
 
 /** One of several pipelines that write to the same target. */
 final class Neighbour implements AutoCloseable {
@@ -114,6 +115,10 @@ final class Neighbour implements AutoCloseable {
 
   Ran command(String... words) {
     return Ran.of(List.of(words), file.toString());
+  }
+
+  Ran commandConfirmedAfter(Executable meanwhile, String command) {
+    return Ran.confirmedAfter(meanwhile, List.of(command, "-f", file.toString()));
   }
 
   /** The keys in the collection's table, including those of other pipelines. */

@@ -28,6 +28,11 @@ class PostgresRemovalTest extends SqlRemovalCases {
   }
 
   @Override
+  boolean hasEscapes() {
+    return true;
+  }
+
+  @Override
   String listing() {
     return "SELECT tablename FROM pg_tables WHERE schemaname = 'public'";
   }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.Filters;
 import dev.millrace.cli.Ran;
+import dev.millrace.cli.common.ExitCode;
 import dev.millrace.lab.Lab;
 import dev.millrace.model.Failure;
 import dev.millrace.testing.GuardsData;
@@ -137,5 +138,20 @@ abstract class RemovalCases {
     assertThat(frozen.awaitStopped()).isInstanceOf(Failure.Fenced.class);
     assertThat(frozen.keys("orders")).hasSize(2);
     assertThat(hasCommitPoint()).isFalse();
+  }
+
+  @Test
+  void aPipelineThatIsStartedDuringTheQuestionContinues() throws Exception {
+    OwnerCases.insert(source, "orders", 0, 2);
+    Neighbour shop = pipeline(name, "").start().awaitConsistent();
+    await().ignoreExceptions().until(this::hasCommitPoint);
+    shop.close();
+
+    Ran refused = shop.commandConfirmedAfter(() -> shop.start().awaitConsistent(), "remove");
+
+    assertThat(refused.code()).as(refused.toString()).isEqualTo(ExitCode.RUNNING);
+    assertThat(refused.err()).contains("has changed nothing");
+    OwnerCases.insert(source, "orders", 2, 3);
+    assertExact(shop, 3);
   }
 }

@@ -19,6 +19,9 @@ abstract class SqlRemovalCases extends OwnedRemovalCases {
   /** The query for the names of all tables. */
   abstract String listing();
 
+  /** Whether a quoted name can have an escape for a control character. */
+  abstract boolean hasEscapes();
+
   List<String> query(String sql) throws SQLException {
     try (Connection target = connect()) {
       return Queries.texts(target, sql);
@@ -100,5 +103,25 @@ abstract class SqlRemovalCases extends OwnedRemovalCases {
         .close();
     second.drop();
     assertThat(query("SELECT table_name FROM millrace_collections")).containsExactly("visits");
+  }
+
+  @Test
+  void aPrintedDropNamesExactlyItsTableOrIsLeftOut() throws Exception {
+    List<String> odd = List.of("a\t", "a\n\\", "a\u001b", "a `millrace start`");
+    odd.forEach(it -> OwnerCases.insert(source, it, 0, 1));
+    Neighbour shop = pipeline(name, "");
+    shop.start().awaitConsistent().close();
+    execute("CREATE TABLE \"a?\" (kept integer)");
+
+    String report = remove(shop);
+    for (String each : dropCommandsIn(report)) {
+      execute(each);
+    }
+
+    assertThat(report).contains("table a\\u0009").doesNotContain("a?");
+    assertThat(query(listing()).stream().filter(it -> it.startsWith("a")))
+        .contains("a?")
+        .hasSize(hasEscapes() ? 1 : 1 + odd.size());
+    assertThat(report.contains("cannot print a command")).isNotEqualTo(hasEscapes());
   }
 }

@@ -47,6 +47,11 @@ class SqliteRemovalTest extends SqlRemovalCases {
   }
 
   @Override
+  boolean hasEscapes() {
+    return false;
+  }
+
+  @Override
   String listing() {
     return "SELECT name FROM sqlite_schema WHERE type = 'table'";
   }
@@ -228,5 +233,33 @@ class SqliteRemovalTest extends SqlRemovalCases {
 
     assertThat(removal.join().err()).contains("MR-RUNNING", "does not answer here");
     assertThat(shop.state()).isInstanceOf(PipelineState.Running.class);
+  }
+
+  @Test
+  void aStartAndAStopDuringTheQuestionNeedANewQuestion() throws Exception {
+    Neighbour shop = stoppedShop("").start();
+    shop.stopOnRequest();
+
+    Ran refused =
+        shop.commandConfirmedAfter(
+            () -> {
+              shop.resume();
+              shop.stopOnRequest();
+            },
+            "remove");
+
+    assertThat(refused.code()).as(refused.toString()).isEqualTo(ExitCode.RUNNING);
+    assertThat(query("SELECT 1 FROM millrace_state WHERE checkpoint IS NOT NULL")).hasSize(1);
+    assertThat(shop.commandConfirmedAfter(() -> {}, "remove").out()).contains("Deleted.");
+  }
+
+  @Test
+  void recordsThatWereNotListedNeedANewQuestion() throws Exception {
+    Neighbour shop = stoppedShop("");
+
+    Ran refused = shop.commandConfirmedAfter(() -> execute("DROP TABLE orders"), "remove");
+
+    assertThat(refused.err()).contains("have changed since they were listed");
+    assertThat(ownTablesWithRows()).contains("millrace_columns", "millrace_commits");
   }
 }

@@ -40,6 +40,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.bson.BsonBoolean;
@@ -173,6 +174,16 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore, 
 
   @Override
   public Begun begin(Owner owner) {
+    return begin(owner, any -> {});
+  }
+
+  @Override
+  @Internal
+  public Begun beginAfterTerm(Term seen, Owner owner) {
+    return begin(owner, stored -> StoredStop.requireTerm(seen, stored));
+  }
+
+  private Begun begin(Owner owner, Consumer<Term> checkTerm) {
     try {
       if (inSource && (scanning == null || scanning.when() == Scanning.When.NEVER)) {
         // Check the server first. Otherwise Millrace would write to a server that it cannot
@@ -181,7 +192,7 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore, 
             "reading the version and the replica set of the server",
             () -> ServerFacts.probe(client));
       }
-      return translatingErrors("taking over the pipeline", () -> beginOnce(owner));
+      return translatingErrors("taking over the pipeline", () -> beginOnce(owner, checkTerm));
     } catch (MillraceException e) {
       MillraceException explained = closed ? e : Members.withWhatToType(uri, e);
       throw scanning == null ? explained : ScanningOpener.withBothWays(explained);
@@ -194,7 +205,7 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore, 
     return inSource;
   }
 
-  private Begun beginOnce(Owner owner) {
+  private Begun beginOnce(Owner owner, Consumer<Term> checkTerm) {
     BsonDocument before = newest();
     if (before != null
         && before.getNumber("format", new BsonInt32(0)).intValue() > Checkpoint.FORMAT) {
@@ -202,6 +213,7 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore, 
       // unsupported format, before anything is changed.
       checkpointIn(new BsonDocument("checkpoint", before));
     }
+    checkTerm.accept(before == null ? Term.NONE : termIn(before));
     StoredStop.refuseStart(before == null ? Optional.empty() : ownerIn(before), owner);
     WritingSession.end(client, before);
     BsonValue last = before == null ? null : before.get("term");

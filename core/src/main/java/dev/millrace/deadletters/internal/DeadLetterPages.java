@@ -13,10 +13,18 @@ public final class DeadLetterPages {
 
   /** Deletes all matching dead letters, and returns their number. */
   public static long discard(DeadLetterStore store, DeadLetterFilter filter) {
+    return discard(store, filter, () -> {});
+  }
+
+  /**
+   * @param check runs after a page is read, and throws to keep that page and the later ones
+   */
+  public static long discard(DeadLetterStore store, DeadLetterFilter filter, Runnable check) {
     Optional<DeadLetterId> cursor = Optional.empty();
     long removed = 0;
     while (true) {
       List<DeadLetter> page = store.page(filter, cursor, DeadLetterStore.PAGE);
+      check.run();
       removed += store.discard(page);
       if (page.size() < DeadLetterStore.PAGE) {
         return removed;

@@ -3,6 +3,7 @@ package dev.millrace.removal.internal;
 import dev.millrace.checkpoint.AuditStore;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
+import dev.millrace.checkpoint.internal.stop.StoredStop;
 import dev.millrace.deadletters.DeadLetterFilter;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.deadletters.NoDeadLetters;
@@ -10,6 +11,7 @@ import dev.millrace.deadletters.internal.DeadLetterPages;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CommitPoint;
+import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.owner.internal.EarlierPipeline;
@@ -251,14 +253,21 @@ public final class Removal {
    *
    * @param term a new term of the checkpoint store, above {@link #termOfTarget}
    * @param keepsStop whether a stop on request continues to keep the tables from other pipelines
+   * @param listed what the user has agreed to
    */
-  public void run(Term term, boolean keepsStop) {
+  public void run(Term term, boolean keepsStop, Inventory listed) {
     boolean isInTarget = isInTarget();
     if (isInTarget) {
       target.fence(term);
     }
-    // A frozen instance may have created tables until the fence.
-    reread().delete(term, isInTarget, keepsStop);
+    // An instance that does not answer may have stored tables and dead letters until the fence.
+    Removal fenced = reread();
+    if (fenced.deletesDeadLetters() && fenced.countDeadLetters() > listed.deadLetters()) {
+      throw Failure.fatal(
+          "MR-RUNNING",
+          "nothing was deleted, because an instance that does not answer has stored dead letters since they were listed. It can write no more. Run this command again");
+    }
+    fenced.delete(term, isInTarget, keepsStop);
   }
 
   private void delete(Term term, boolean isFenced, boolean keepsStop) {
@@ -279,12 +288,17 @@ public final class Removal {
     }
     if (deletesDeadLetters()) {
       try (DeadLetterStore letters = deadLetters.get().orElseGet(NoDeadLetters::new)) {
-        DeadLetterPages.discard(letters, DeadLetterFilter.ALL);
+        // Dead letters have no fence, and those of a pipeline that starts meanwhile must stay.
+        DeadLetterPages.discard(letters, DeadLetterFilter.ALL, () -> requireNewest(term));
       }
     }
     own.ifPresent(it -> it.giveUp(gone));
     if (tables.isEmpty() && own.filter(Holdings::isRegistered).isPresent()) {
       target.deleteWriter();
     }
+  }
+
+  private void requireNewest(Term term) {
+    StoredStop.requireTerm(term, store.read().map(Stored::term).orElse(Term.NONE));
   }
 }

@@ -12,6 +12,7 @@ class MovedStoreTest {
             it -> new MovedStore((AdoptingStore) it, Forwarding.stub(CheckpointStore.class)))
         .declines("isWrittenBySink", "the sink does not write the file, so the engine must save")
         .declines("isApartFromTarget", "it needs the target, whatever the file has")
+        .declines("beginAfterTerm", "the term is that of both stores together")
         .declines(AdoptingStore.class, "it adopts the state of the file itself")
         .check();
   }

@@ -1,27 +1,40 @@
 package dev.millrace.cli.common;
 
 import java.util.Optional;
+import java.util.function.Supplier;
 
-/** Asks the user to confirm before data is deleted. Without a terminal, it does not ask. */
+/**
+ * Asks the user to confirm before data is deleted. Without a terminal, it does not ask. An answer
+ * can take hours, so the caller must then check that what it has shown is still true.
+ */
 public final class Confirmation {
-  private Confirmation() {}
+  public static final Confirmation TERMINAL = new Confirmation(Confirmation::askInTerminal);
+
+  private final Supplier<Optional<Boolean>> question;
+
+  /**
+   * @param question waits for the answer, and returns whether it is "yes"; empty without a terminal
+   */
+  public Confirmation(Supplier<Optional<Boolean>> question) {
+    this.question = question;
+  }
 
   /**
    * Prompts the user, and returns whether the answer is anything but "yes". Without a terminal, the
    * command continues. So use it only if no data is lost, or if the deletion is the command's
    * purpose.
    */
-  public static boolean isRefused() {
-    return !ask().orElse(true);
+  public boolean isRefused() {
+    return !question.get().orElse(true);
   }
 
   /** Prompts the user, and returns whether the answer is "yes". Without a terminal, it is not. */
-  public static boolean isGiven() {
-    return ask().orElse(false);
+  public boolean isGiven() {
+    return question.get().orElse(false);
   }
 
   @SuppressWarnings("SystemConsoleNull") // In Java 21, System.console() can be null.
-  private static Optional<Boolean> ask() {
+  private static Optional<Boolean> askInTerminal() {
     // The default console of Java 22 to 24 is JLine, which removes the JVM's handler of SIGINT.
     System.setProperty("jdk.console", "java.base");
     java.io.Console terminal = System.console();

@@ -14,13 +14,15 @@ import java.util.Optional;
  * @param data standard output too, but {@code advice} does not rewrite it; for documents and JSON
  * @param advice rewrites the messages in {@code out}, {@code err} and the log: if a message
  *     suggests a command, it adds the user's arguments, such as {@code -f FILE}
+ * @param confirmation asks the user
  */
 public record Console(
     Map<String, String> environment,
     PrintStream out,
     PrintStream err,
     PrintStream data,
-    Advice advice) {
+    Advice advice,
+    Confirmation confirmation) {
 
   public Console(Map<String, String> environment, PrintStream out, PrintStream err) {
     this(environment, out, err, new Advice());
@@ -29,7 +31,16 @@ public record Console(
   private Console(
       Map<String, String> environment, PrintStream out, PrintStream err, Advice advice) {
     this(
-        environment, new AdvisingStream(out, advice), new AdvisingStream(err, advice), out, advice);
+        environment,
+        new AdvisingStream(out, advice),
+        new AdvisingStream(err, advice),
+        out,
+        advice,
+        Confirmation.TERMINAL);
+  }
+
+  public Console with(Confirmation other) {
+    return new Console(environment, out, err, data, advice, other);
   }
 
   /**

@@ -2,7 +2,6 @@ package dev.millrace.cli.deadletters;
 
 import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.ConfigFileOptions;
-import dev.millrace.cli.common.Confirmation;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
 import dev.millrace.cli.common.InstanceUpdates;
@@ -10,11 +9,14 @@ import dev.millrace.cli.common.PipelineOption;
 import dev.millrace.config.LogConfig;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
+import dev.millrace.deadletters.DeadLetter;
 import dev.millrace.deadletters.DeadLetterFilter;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.deadletters.internal.DeadLetterPages;
 import dev.millrace.progress.Wording;
 import dev.millrace.wiring.Wiring;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -74,14 +76,30 @@ final class DeadLettersDiscard implements Callable<Integer> {
                 "This can DELETE the last copy of a document that MongoDB no longer has, and that the settings keep (%s)."
                     .formatted(pipeline.keptRows().settings()));
       }
-      if (!yes && (count > 1 || (mayBeLastCopy && Confirmation.isRefused()))) {
-        throw CommandFailure.usage(
-            "this permanently deletes %s: add --yes to confirm"
-                .formatted(Wording.counted(count, "dead letter")));
-      }
-      console.out().println("%,d discarded".formatted(DeadLetterPages.discard(store, filter)));
+      long discarded =
+          yes
+              ? DeadLetterPages.discard(store, filter)
+              : discardOne(store, filter, count, mayBeLastCopy);
+      console.out().println("%,d discarded".formatted(discarded));
     }
     InstanceUpdates.recordsChanged(config);
     return ExitCode.OK;
+  }
+
+  /** Reads the dead letter before it asks, so that those which arrive meanwhile stay. */
+  private int discardOne(DeadLetterStore store, DeadLetterFilter filter, long count, boolean asks) {
+    List<DeadLetter> one = store.page(filter, Optional.empty(), 2);
+    long matching = Math.max(count, one.size());
+    if (matching > 1 || (asks && console.confirmation().isRefused())) {
+      throw CommandFailure.usage(
+          "this permanently deletes %s: add --yes to confirm"
+              .formatted(Wording.counted(matching, "dead letter")));
+    }
+    int discarded = count == 0 ? 0 : store.discard(one);
+    if (discarded < count) {
+      throw CommandFailure.usage(
+          "nothing was deleted, because the dead letter has changed or was removed meanwhile: run `millrace deadletters list`");
+    }
+    return discarded;
   }
 }

@@ -1,6 +1,5 @@
 package dev.millrace.cli.position;
 
-import dev.millrace.checkpoint.CheckpointStore.Begun;
 import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.ConfigFileOptions;
 import dev.millrace.cli.common.ConfigOptions;
@@ -110,15 +109,14 @@ final class PositionSet implements Callable<Integer> {
     options.refuseOtherDocuments(config);
     options.refuseForgottenSettings(config);
     PipelineConfig pipeline = ConfigFileOptions.one(config, pipelineOption.pipeline());
-    try (StoppedPipeline stopped = StoppedPipeline.open(new Wiring(config), pipeline);
-        Source source =
-            new Wiring(config)
-                .source(pipeline)
-                .open(Optional.empty(), start, CopyState.Edits.NONE)) {
-      Position position =
-          start instanceof StartFrom.After after ? after.position() : source.opened();
-      Begun begun = stopped.takeTerm();
-      stopped.move(begun, begun.checkpoint(), position, source, console);
+    try (StoppedPipeline stopped = StoppedPipeline.open(new Wiring(config), pipeline)) {
+      stopped.requireStopped();
+      try (Source source =
+          new Wiring(config).source(pipeline).open(Optional.empty(), start, CopyState.Edits.NONE)) {
+        Position position =
+            start instanceof StartFrom.After after ? after.position() : source.opened();
+        stopped.change(begun -> stopped.move(begun, begun.checkpoint(), position, source, console));
+      }
     }
     return ExitCode.OK;
   }

@@ -57,25 +57,27 @@ final class PositionSkip implements Callable<Integer> {
     options.refuseForgottenSettings(config);
     PipelineConfig pipeline = ConfigFileOptions.one(config, pipelineOption.pipeline());
     try (StoppedPipeline stopped = StoppedPipeline.open(new Wiring(config), pipeline)) {
-      Begun begun = stopped.takeTerm();
-      Optional<Checkpoint> from = stopped.fenceTarget(begun);
-      if (from.isEmpty()) {
-        throw new CommandFailure(
-            ExitCode.FAILED,
-            "MR-POSITION-NONE",
-            "pipeline %s has no stored position, so there is no next change to skip"
-                .formatted(pipeline.name()));
-      }
-      try (Source source =
-          new Wiring(config)
-              .source(pipeline)
-              .open(from, pipeline.source().start(), from.get().copy().edits())) {
-        Change.Streamed next = next(source);
-        console.out().println("skipped     " + describe(next));
-        stopped.move(begun, from, next.event().position(), source, console);
-      }
+      stopped.requireStopped();
+      stopped.change(begun -> skip(stopped, begun, new Wiring(config), pipeline));
     }
     return ExitCode.OK;
+  }
+
+  private void skip(StoppedPipeline stopped, Begun begun, Wiring wiring, PipelineConfig pipeline) {
+    Optional<Checkpoint> from = stopped.fenceTarget(begun);
+    if (from.isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.FAILED,
+          "MR-POSITION-NONE",
+          "pipeline %s has no stored position, so there is no next change to skip"
+              .formatted(pipeline.name()));
+    }
+    try (Source source =
+        wiring.source(pipeline).open(from, pipeline.source().start(), from.get().copy().edits())) {
+      Change.Streamed next = next(source);
+      console.out().println("skipped     " + describe(next));
+      stopped.move(begun, from, next.event().position(), source, console);
+    }
   }
 
   private static Change.Streamed next(Source source) {

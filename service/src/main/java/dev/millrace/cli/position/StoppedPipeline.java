@@ -15,12 +15,16 @@ import dev.millrace.config.PipelineConfig;
 import dev.millrace.engine.SettingChanges;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
 import dev.millrace.model.Position;
+import dev.millrace.model.Term;
 import dev.millrace.sink.Sink;
 import dev.millrace.source.Source;
 import dev.millrace.wiring.Wiring;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +32,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Lets a command change a pipeline that no reachable instance runs. The command takes a new
  * {@linkplain dev.millrace.model.Term term}. That fences any instance that runs the pipeline
- * unnoticed, because writes with an older term are rejected.
+ * unnoticed, because writes with an older term are rejected. But the command gets no term if the
+ * pipeline was started after {@link #open}, even if it has stopped again.
  */
 public final class StoppedPipeline implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StoppedPipeline.class);
@@ -41,57 +46,135 @@ public final class StoppedPipeline implements AutoCloseable {
   private final PipelineConfig pipeline;
   private final CheckpointStore store;
 
+  /** The state on which the command decides. */
+  private final Optional<Stored> seen;
+
   /** The stop on request, which must outlast the command. */
   private final Optional<StoredStop> stop;
 
-  private StoppedPipeline(
-      Wiring wiring, PipelineConfig pipeline, CheckpointStore store, Optional<StoredStop> stop) {
-    this.stop = stop;
+  private boolean hasOwnerAnswered;
+
+  private StoppedPipeline(Wiring wiring, PipelineConfig pipeline, CheckpointStore store) {
     this.wiring = wiring;
     this.pipeline = pipeline;
     this.store = store;
+    this.seen = store.read();
+    this.stop = seen.flatMap(StoredStop::in);
   }
 
   /**
-   * @throws CommandFailure {@code MR-RUNNING} if the pipeline's owner still runs it
+   * Reads the pipeline's state. Call it before you read anything that the command shows or relies
+   * on, so that {@link #change} notices each start since then.
    */
   public static StoppedPipeline open(Wiring wiring, PipelineConfig pipeline) {
     CheckpointStore store = wiring.store(pipeline);
     try {
-      Optional<Stored> stored = store.read();
-      PipelineOwners owners = new PipelineOwners(wiring.http());
-      Optional<Owner> owner =
-          stored.flatMap(owners::running).filter(it -> !owners.isOver(it, pipeline.name()));
-      if (owner.isPresent()) {
-        throw new CommandFailure(
-            ExitCode.RUNNING,
-            "MR-RUNNING",
-            "pipeline %s is running in the instance at %s: run `millrace stop` first, or stop that instance"
-                .formatted(pipeline.name(), owner.get().address()));
-      }
-      return new StoppedPipeline(wiring, pipeline, store, stored.flatMap(StoredStop::in));
+      return new StoppedPipeline(wiring, pipeline, store);
     } catch (RuntimeException e) {
       store.close();
       throw e;
     }
   }
 
-  /** Whether the stored owner answers. It has then reported that it does not run the pipeline. */
+  /**
+   * @throws CommandFailure {@code MR-RUNNING} if the pipeline's owner still runs it
+   */
+  public void requireStopped() {
+    PipelineOwners owners = new PipelineOwners(wiring.http());
+    Optional<Owner> owner = seen.flatMap(owners::running);
+    hasOwnerAnswered = owner.isPresent();
+    if (owner.isPresent() && !owners.isOver(owner.get(), pipeline.name())) {
+      throw new CommandFailure(
+          ExitCode.RUNNING,
+          "MR-RUNNING",
+          "pipeline %s is running in the instance at %s: run `millrace stop` first, or stop that instance"
+              .formatted(pipeline.name(), owner.get().address()));
+    }
+  }
+
+  /**
+   * Whether the owner has reported to {@link #requireStopped} that it does not run the pipeline.
+   */
   public boolean hasOwnerAnswered() {
-    return store.read().flatMap(new PipelineOwners(wiring.http())::running).isPresent();
+    return hasOwnerAnswered;
   }
 
-  /** Takes a new term, as a start of the pipeline does. Returns it with the stored checkpoint. */
-  public Begun takeTerm() {
-    return store.begin(
-        stop.map(StoredStop::asOwner).orElseGet(() -> new Owner(UUID.randomUUID().toString(), "")));
+  /** As {@link #change(Term, Consumer)}, with any new term. */
+  public void change(Consumer<Begun> work) {
+    change(Term.NONE, work);
   }
 
-  /** Releases the term, so that another process can run the pipeline. A stop on request stays. */
-  public void release(Begun begun) {
+  /**
+   * Takes a new term, as a start of the pipeline does, and does the work in it. Then it releases
+   * the term, so that another process can run the pipeline. A stop on request stays.
+   *
+   * @param exceeded the new term is higher than this one
+   * @throws CommandFailure {@code MR-RUNNING} if another process has taken a term since {@link
+   *     #open}, or takes one during the work
+   */
+  public void change(Term exceeded, Consumer<Begun> work) {
+    Begun begun = takeTerm(exceeded);
+    try {
+      work.accept(begun);
+    } catch (MillraceException e) {
+      // The target also rejects a term if the checkpoint store was lost or restored.
+      if (e.failure() instanceof Failure.Fenced && !termOf(store.read()).equals(begun.term())) {
+        throw overtaken("this command is incomplete", "while the command was at work");
+      }
+      throw e;
+    }
     if (stop.isEmpty()) {
       store.release(begun.term());
     }
+  }
+
+  /**
+   * @throws CommandFailure {@code MR-RUNNING} if the pipeline was started since {@link #open}
+   */
+  public void requireUnchanged() {
+    Optional<Stored> now = store.read();
+    // A start lifts the stop before it takes a term.
+    if (!termOf(now).equals(termOf(seen)) || !now.flatMap(StoredStop::in).equals(stop)) {
+      throw changedMeanwhile();
+    }
+  }
+
+  private Begun takeTerm(Term exceeded) {
+    // In Kafka, even a refused attempt to take a term interrupts the running pipeline.
+    requireUnchanged();
+    Owner owner =
+        stop.map(StoredStop::asOwner).orElseGet(() -> new Owner(UUID.randomUUID().toString(), ""));
+    Begun begun = beginAfter(termOf(seen), owner);
+    while (begun.term().compareTo(exceeded) <= 0) {
+      begun = beginAfter(begun.term(), owner);
+    }
+    return begun;
+  }
+
+  private Begun beginAfter(Term last, Owner owner) {
+    try {
+      return store instanceof StoredStop.Keeper it
+          ? it.beginAfterTerm(last, owner)
+          : store.begin(owner);
+    } catch (MillraceException e) {
+      throw e.failure() instanceof Failure.Fenced ? changedMeanwhile() : e;
+    }
+  }
+
+  private static Term termOf(Optional<Stored> stored) {
+    return stored.map(Stored::term).orElse(Term.NONE);
+  }
+
+  private CommandFailure changedMeanwhile() {
+    return overtaken("this command has changed nothing", "after the command had read its state");
+  }
+
+  private CommandFailure overtaken(String result, String when) {
+    return new CommandFailure(
+        ExitCode.RUNNING,
+        "MR-RUNNING",
+        "%s, because another process started, stopped or changed pipeline %s %s. If the pipeline is running, run `millrace stop`. Then run this command again"
+            .formatted(result, pipeline.name(), when));
   }
 
   /** The pipeline's checkpoint store, which {@link #close} closes. */
@@ -148,7 +231,6 @@ public final class StoppedPipeline implements AutoCloseable {
             "",
             previous.map(Checkpoint::copy).orElse(CopyState.NONE),
             previous.map(Checkpoint::settings).orElse("")));
-    release(begun);
     LOG.info("pipeline {}: position set from {} to {}", pipeline.name(), old, position);
     console.out().println("pipeline    " + pipeline.name());
     console.out().println("was         " + old);

@@ -1,13 +1,9 @@
 package dev.millrace.cli.remove;
 
-import dev.millrace.checkpoint.CheckpointStore;
-import dev.millrace.checkpoint.internal.stop.StoredStop;
 import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.ConfigFileOptions;
-import dev.millrace.cli.common.Confirmation;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
-import dev.millrace.cli.common.InstanceUpdates;
 import dev.millrace.cli.common.PipelineOption;
 import dev.millrace.cli.common.SilentOwner;
 import dev.millrace.cli.position.StoppedPipeline;
@@ -77,38 +73,69 @@ public final class RemoveCommand implements Callable<Integer> {
             ? RemovedPipeline.configured(config, ConfigFileOptions.one(config, name.orElse(null)))
             : RemovedPipeline.find(config, name.get());
     console.advice().about(removed.name());
-    try (StoppedPipeline stopped = StoppedPipeline.open(new Wiring(config), removed.pipeline());
-        TargetRecords target = removed.openRecords(stopped.store())) {
-      Removal removal = new Removal(stopped.store(), target, removed::openDeadLetters);
-      RemovalReport report =
-          new RemovalReport(
-              console, removed, target.name(), removal.mayHandOver(removed.isConfigured()));
-      if (!removal.isKnown()) {
-        report.printNoRecords();
-        return ExitCode.OK;
+    try (StoppedPipeline stopped = StoppedPipeline.open(new Wiring(config), removed.pipeline())) {
+      stopped.requireStopped();
+      try (TargetRecords target = removed.openRecords(stopped.store())) {
+        return remove(removed, stopped, target);
       }
-      Inventory before = removal.inventory();
-      removed.refuseOtherPipeline(removal, before);
-      if (removal.mayRun() && !stopped.hasOwnerAnswered()) {
-        SilentOwner.of(stopped.store(), removed.pipeline(), console)
-            .filter(SilentOwner::isInstance)
-            .ifPresent(SilentOwner::requireNoSaves);
-      }
-      report.printPlan(before, dryRun);
-      if (dryRun) {
-        report.printRest(before);
-        return ExitCode.OK;
-      }
-      if (!yes && !before.deletable().isEmpty() && !Confirmation.isGiven()) {
-        throw CommandFailure.usage(
-            "nothing was deleted, because the removal of pipeline %s was not confirmed: type yes, or add --yes"
-                .formatted(removed.name()));
-      }
-      remove(stopped, removal, removed);
-      InstanceUpdates.recordsChanged(config);
-      Inventory after = removal.reread().inventory();
-      report.printResult(before, after);
-      return after.deletable().isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+    }
+  }
+
+  private int remove(RemovedPipeline removed, StoppedPipeline stopped, TargetRecords target) {
+    Removal removal = new Removal(stopped.store(), target, removed::openDeadLetters);
+    RemovalReport report =
+        new RemovalReport(
+            console, removed, target.name(), removal.mayHandOver(removed.isConfigured()));
+    if (!removal.isKnown()) {
+      report.printNoRecords();
+      return ExitCode.OK;
+    }
+    Inventory before = removal.inventory();
+    removed.refuseOtherPipeline(removal, before);
+    if (removal.mayRun() && !stopped.hasOwnerAnswered()) {
+      SilentOwner.of(stopped.store(), removed.pipeline(), console)
+          .filter(SilentOwner::isInstance)
+          .ifPresent(SilentOwner::requireNoSaves);
+    }
+    report.printPlan(before, dryRun);
+    if (dryRun) {
+      report.printRest(before);
+      return ExitCode.OK;
+    }
+    if (!yes && !before.deletable().isEmpty()) {
+      confirm(removed, stopped, removal, before);
+    }
+    // The target's term is the higher one if the checkpoint store was lost or restored.
+    stopped.change(
+        removal.termOfTarget(),
+        begun -> {
+          removal.run(begun.term(), removed.isConfigured(), before);
+          // While the file has the pipeline, its stop keeps a restart of the instance from starting
+          // it.
+          if (!removed.isConfigured()) {
+            stopped.store().release(begun.term());
+          }
+        });
+    Inventory after = removal.reread().inventory();
+    report.printResult(before, after);
+    return after.deletable().isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+  }
+
+  private void confirm(
+      RemovedPipeline removed, StoppedPipeline stopped, Removal removal, Inventory listed) {
+    if (!console.confirmation().isGiven()) {
+      throw CommandFailure.usage(
+          "nothing was deleted, because the removal of pipeline %s was not confirmed: type yes, or add --yes"
+              .formatted(removed.name()));
+    }
+    stopped.requireUnchanged();
+    // This also notices a dropped table, and a start with another checkpoint store.
+    Removal now = removal.reread();
+    if (!now.termOfTarget().equals(removal.termOfTarget())
+        || !now.inventory().deletable().equals(listed.deletable())) {
+      throw CommandFailure.usage(
+          "nothing was deleted, because the records of pipeline %s have changed since they were listed: run this command again"
+              .formatted(removed.name()));
     }
   }
 
@@ -123,19 +150,5 @@ public final class RemoveCommand implements Callable<Integer> {
       throw CommandFailure.usage("name one pipeline to remove: found " + String.join(", ", names));
     }
     return names.stream().findFirst();
-  }
-
-  private static void remove(StoppedPipeline stopped, Removal removal, RemovedPipeline removed) {
-    CheckpointStore.Begun begun;
-    do {
-      // The target's term is the higher one if the checkpoint store was lost or restored.
-      begun = stopped.takeTerm();
-    } while (begun.term().compareTo(removal.termOfTarget()) <= 0);
-    removal.run(begun.term(), removed.isConfigured());
-    stopped.release(begun);
-    // While the file has the pipeline, its stop keeps a restart of the instance from starting it.
-    if (!removed.isConfigured()) {
-      StoredStop.lift(stopped.store());
-    }
   }
 }

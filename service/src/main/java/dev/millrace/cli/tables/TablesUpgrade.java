@@ -1,11 +1,9 @@
 package dev.millrace.cli.tables;
 
 import dev.millrace.checkpoint.CheckpointStore;
-import dev.millrace.checkpoint.CheckpointStore.Begun;
 import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.ConfigFileOptions;
 import dev.millrace.cli.common.ConfigOptions;
-import dev.millrace.cli.common.Confirmation;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
 import dev.millrace.cli.common.OwnerSettings;
@@ -18,7 +16,6 @@ import dev.millrace.config.PipelineConfig;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.progress.Wording;
-import dev.millrace.sink.internal.KeptRows;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableUpgrade.Part;
@@ -29,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -96,54 +94,34 @@ final class TablesUpgrade implements Callable<Integer> {
     Wiring wiring = new Wiring(config);
     Map<Namespace, Map<String, ColumnType>> types =
         Retyping.resolve(retyped, wiring, pipeline, console.err());
-    try (TableUpgrade upgrade =
-        wiring
-            .upgrade(pipeline, types)
-            .orElseThrow(() ->
-                CommandFailure.usage(
-                    "the target of pipeline %s has no tables with columns for fields"
-                            .formatted(pipeline.name())
-                        + (pipeline.target() instanceof RebuildableTarget
-                            ? ". To change a mapping, run `millrace rebuild NAME`"
-                            : "")))) {
-      if (!joined.isEmpty() && !upgrade.join(joined)) {
-        throw CommandFailure.usage(
-            "--join does not apply, because the target of pipeline %s has no columns that users declare"
-                .formatted(pipeline.name()));
+    Supplier<TableUpgrade> upgrades = () -> open(wiring, pipeline, types);
+    if (dryRun) {
+      try (TableUpgrade upgrade = upgrades.get()) {
+        show(UpgradePlan.of(upgrade, pipeline.keptRows()), pipeline);
       }
-      List<Part> parts = upgrade.left();
-      List<String> skipped = upgrade.skippedTables();
-      skipped.forEach(this::explainSkipped);
-      if (parts.isEmpty()) {
-        if (!dryRun) {
-          recordSettings(wiring, pipeline);
-        }
-        console
-            .out()
-            .println(
-                !skipped.isEmpty()
-                    ? "Nothing has changed."
-                    : types.isEmpty()
-                        ? "The columns of pipeline %s have the configured types."
-                            .formatted(pipeline.name())
-                        : "Nothing has changed: each field has a column of that type already, or no column.");
+      return ExitCode.OK;
+    }
+    try (TableUpgrade upgrade = upgrades.get();
+        StoppedPipeline stopped = StoppedPipeline.open(wiring, pipeline)) {
+      UpgradePlan plan = UpgradePlan.of(upgrade, pipeline.keptRows());
+      if (plan.parts().isEmpty()) {
+        recordSettings(stopped, wiring, pipeline);
+        show(plan, pipeline);
         return ExitCode.OK;
       }
-      forecast(parts);
-      confirmLoss(pipeline.keptRows(), upgrade);
-      confirmReaders(upgrade.documentReaders());
-      if (dryRun) {
-        return ExitCode.OK;
+      stopped.requireStopped();
+      show(plan, pipeline);
+      if (confirm(plan)) {
+        stopped.requireUnchanged();
+        requireSame(plan, upgrades, pipeline);
       }
-      try (StoppedPipeline stopped = StoppedPipeline.open(wiring, pipeline)) {
-        Begun begun = stopped.takeTerm();
-        for (Part part : parts) {
+      stopped.change(begun -> {
+        for (Part part : plan.parts()) {
           upgrade(upgrade, begun.term(), part);
         }
         upgrade.complete(begun.term());
         stopped.recordTargetSettings(begun);
-        stopped.release(begun);
-      }
+      });
     }
     if (!types.isEmpty()) {
       wiring.upgrade(pipeline, Map.of()).ifPresent(this::warnOfOtherTypes);
@@ -157,26 +135,89 @@ final class TablesUpgrade implements Callable<Integer> {
     return ExitCode.OK;
   }
 
+  private TableUpgrade open(
+      Wiring wiring, PipelineConfig pipeline, Map<Namespace, Map<String, ColumnType>> types) {
+    TableUpgrade upgrade =
+        wiring
+            .upgrade(pipeline, types)
+            .orElseThrow(() ->
+                CommandFailure.usage(
+                    "the target of pipeline %s has no tables with columns for fields"
+                            .formatted(pipeline.name())
+                        + (pipeline.target() instanceof RebuildableTarget
+                            ? ". To change a mapping, run `millrace rebuild NAME`"
+                            : "")));
+    if (!joined.isEmpty() && !upgrade.join(joined)) {
+      upgrade.close();
+      throw CommandFailure.usage(
+          "--join does not apply, because the target of pipeline %s has no columns that users declare"
+              .formatted(pipeline.name()));
+    }
+    return upgrade;
+  }
+
   /**
    * New settings can leave every table as it is, or an earlier upgrade was interrupted before its
    * last step.
    */
-  private static void recordSettings(Wiring wiring, PipelineConfig pipeline) {
-    try (CheckpointStore store = wiring.store(pipeline)) {
-      boolean mayRun =
-          store
-              .read()
-              .flatMap(CheckpointStore.Stored::owner)
-              .filter(it -> !it.address().isEmpty())
-              .isPresent();
-      if (mayRun || OwnerSettings.of(wiring, pipeline, store).areSame()) {
-        return;
-      }
+  private static void recordSettings(
+      StoppedPipeline stopped, Wiring wiring, PipelineConfig pipeline) {
+    boolean mayRun =
+        stopped
+            .store()
+            .read()
+            .flatMap(CheckpointStore.Stored::owner)
+            .filter(it -> !it.address().isEmpty())
+            .isPresent();
+    if (!mayRun && !OwnerSettings.of(wiring, pipeline, stopped.store()).areSame()) {
+      stopped.change(stopped::recordTargetSettings);
     }
-    try (StoppedPipeline stopped = StoppedPipeline.open(wiring, pipeline)) {
-      Begun begun = stopped.takeTerm();
-      stopped.recordTargetSettings(begun);
-      stopped.release(begun);
+  }
+
+  private void show(UpgradePlan plan, PipelineConfig pipeline) {
+    plan.skippedTables().forEach(this::explainSkipped);
+    if (!plan.parts().isEmpty()) {
+      forecast(plan);
+      warnOfLoss(plan.losingRows());
+      warnOfReaders(plan.documentReaders());
+    } else if (!plan.skippedTables().isEmpty()) {
+      console.out().println("Nothing has changed.");
+    } else if (retyped.isEmpty()) {
+      console
+          .out()
+          .println(
+              "The columns of pipeline %s have the configured types.".formatted(pipeline.name()));
+    } else {
+      console
+          .out()
+          .println(
+              "Nothing has changed: each field has a column of that type already, or no column.");
+    }
+  }
+
+  /** Returns whether the plan needs the user's consent, and fails if the user does not give it. */
+  private boolean confirm(UpgradePlan plan) {
+    if (!plan.losingRows().isEmpty() && !overwrite) {
+      if (!console.confirmation().isGiven()) {
+        throw CommandFailure.usage(
+            "nothing has changed, because the loss of these values was not confirmed: add --overwrite to confirm it");
+      }
+      return true;
+    }
+    if (!plan.documentReaders().isEmpty() && console.confirmation().isRefused()) {
+      throw CommandFailure.usage("the upgrade was not confirmed, so nothing has changed");
+    }
+    return !plan.documentReaders().isEmpty();
+  }
+
+  /** Other users of the target can have added a view or changed a table during the question. */
+  private static void requireSame(
+      UpgradePlan confirmed, Supplier<TableUpgrade> upgrades, PipelineConfig pipeline) {
+    try (TableUpgrade now = upgrades.get()) {
+      if (!UpgradePlan.of(now, pipeline.keptRows()).hasEffectsOf(confirmed)) {
+        throw CommandFailure.usage(
+            "the upgrade has not begun, because the tables or their readers have changed since they were listed: run this command again");
+      }
     }
   }
 
@@ -200,11 +241,7 @@ final class TablesUpgrade implements Callable<Integer> {
                 .formatted(table));
   }
 
-  private void confirmLoss(KeptRows kept, TableUpgrade upgrade) {
-    List<String> rows = new ArrayList<>(upgrade.unfilledRows());
-    if (kept.any() && upgrade.needsSnapshot()) {
-      rows.add("rows that the settings keep (%s)".formatted(kept.settings()));
-    }
+  private void warnOfLoss(List<String> rows) {
     if (rows.isEmpty()) {
       return;
     }
@@ -213,13 +250,9 @@ final class TablesUpgrade implements Callable<Integer> {
         .println(
             "Some rows can LOSE their values in the changed columns, because a snapshot does not write them: %s. They become NULL, or show the default of your column. To keep these values, copy the tables first."
                 .formatted(String.join("; ", rows)));
-    if (!dryRun && !overwrite && !Confirmation.isGiven()) {
-      throw CommandFailure.usage(
-          "nothing has changed, because the loss of these values was not confirmed: add --overwrite to confirm it");
-    }
   }
 
-  private void confirmReaders(List<String> readers) {
+  private void warnOfReaders(List<String> readers) {
     if (readers.isEmpty()) {
       return;
     }
@@ -232,15 +265,12 @@ final class TablesUpgrade implements Callable<Integer> {
         .err()
         .println(
             "Change them to read the columns. To get whole documents back, run this command without `document: rest`.");
-    if (!dryRun && Confirmation.isRefused()) {
-      throw CommandFailure.usage("the upgrade was not confirmed, so nothing has changed");
-    }
   }
 
-  private void forecast(List<Part> parts) {
+  private void forecast(UpgradePlan plan) {
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("TABLE", "ROWS", "TIME", "DISK SPACE"));
-    for (Part part : parts) {
+    for (Part part : plan.parts()) {
       long seconds = Math.max(part.rows() / ROWS_PER_SECOND, part.bytes() / BYTES_PER_SECOND);
       rows.add(
           List.of(
@@ -252,9 +282,7 @@ final class TablesUpgrade implements Callable<Integer> {
     Table.print(rows, console.out());
     if (dryRun) {
       console.out().println();
-      for (Part part : parts) {
-        part.statements().forEach(sql -> console.out().println(sql + ";"));
-      }
+      plan.statements().forEach(sql -> console.out().println(sql + ";"));
       console
           .out()
           .println("-- Then Millrace fills the columns. Documents with further fields add more.");

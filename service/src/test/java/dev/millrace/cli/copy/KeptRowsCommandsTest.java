@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.millrace.cli.Ran;
+import dev.millrace.cli.common.ExitCode;
 import dev.millrace.cli.run.RunningProgram;
 import dev.millrace.config.ConfigReader;
 import dev.millrace.config.ConfigResult;
@@ -17,7 +18,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -129,6 +132,73 @@ class KeptRowsCommandsTest extends CopyFixture {
     }
     assertThat(output(0, file, "deadletters", "discard", "--all", "--yes"))
         .contains("last copy", "1 discarded");
+  }
+
+  @Test
+  void discardKeepsADeadLetterThatArrivesDuringItsQuestion() throws Exception {
+    Path file = configure(NO_DELETES, "");
+    try (RunningProgram running = start(file)) {
+      awaitCopied(running);
+      sql("CREATE UNIQUE INDEX one_name ON users (name)");
+      insertRejected(3);
+
+      Ran ran = confirmedAfter(() -> insertRejected(4), file, "deadletters", "discard", "--all");
+
+      assertThat(ran.out()).as(ran.toString()).contains("1 discarded");
+      assertThat(sql("SELECT id FROM millrace_dead_letters")).containsExactly("4");
+    }
+  }
+
+  private void insertRejected(int id) {
+    source.getCollection("users").insertOne(document(id, "Ada"));
+    await()
+        .ignoreExceptions()
+        .until(() -> sql("SELECT id FROM millrace_dead_letters").contains(Integer.toString(id)));
+  }
+
+  private static Ran confirmedAfter(Executable meanwhile, Path file, String... command) {
+    return Ran.confirmedAfter(
+        meanwhile, Stream.concat(Stream.of(command), Stream.of("-f", file.toString())).toList());
+  }
+
+  @Test
+  void upgradeRefusesIfThePipelineHasRunDuringItsQuestion() throws Exception {
+    Path former = configure(NO_DELETES, "");
+    runOnce(former);
+    Path file = configure(NO_DELETES, "collections: {users: {types: {name: json}}}");
+
+    Ran ran = confirmedAfter(() -> runOnce(former), file, "tables", "upgrade");
+
+    assertThat(ran.code()).as(ran.toString()).isEqualTo(ExitCode.RUNNING);
+    assertThat(sql("SELECT name FROM users")).containsExactlyInAnyOrder("Ada", "Linus");
+    assertThat(confirmedAfter(() -> {}, file, "tables", "upgrade").out()).contains("Complete");
+  }
+
+  @Test
+  void upgradeRefusesIfItsTablesHaveChangedDuringItsQuestion() throws Exception {
+    runOnce(configure(NO_DELETES, ""));
+    Path file =
+        configure(
+            NO_DELETES,
+            "collections: {users: {types: {name: json}}, carts: {types: {name: json}}}");
+
+    Ran ran = confirmedAfter(() -> sql("DROP TABLE carts"), file, "tables", "upgrade");
+
+    assertThat(ran.err()).contains("have changed since they were listed");
+    assertThat(sql("SELECT name FROM users")).containsExactlyInAnyOrder("Ada", "Linus");
+  }
+
+  @Test
+  void upgradeNamesAStartThatInterruptsIt() throws Exception {
+    runOnce(configure(NO_DELETES, ""));
+    Path file = configure(NO_DELETES, "collections: {users: {types: {name: json}}}");
+    // Like a start, the trigger takes a term as soon as the command has one.
+    sql(
+        "CREATE TRIGGER start AFTER UPDATE OF owner_instance ON millrace_state BEGIN UPDATE millrace_state SET term = term + 1; END");
+
+    assertThat(output(ExitCode.RUNNING, file, "tables", "upgrade", "--overwrite"))
+        .contains("this command is incomplete", "`millrace stop")
+        .doesNotContain("MR-FENCED");
   }
 
   @Test

@@ -41,7 +41,7 @@ class TerminalSignalsTest {
       } else {
         // This is the default of Java 22 to 24.
         System.setProperty("jdk.console", "jdk.internal.le");
-        Confirmation.isRefused();
+        Confirmation.TERMINAL.isRefused();
       }
       new ProcessBuilder("sh", "-c", "kill -s $0 $PPID", args[1]).start();
       new CompletableFuture<Void>().join();

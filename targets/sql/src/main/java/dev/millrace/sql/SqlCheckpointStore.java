@@ -19,6 +19,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.Nullable;
@@ -111,6 +112,15 @@ public final class SqlCheckpointStore implements StoredStop.Keeper, AuditStore {
 
   @Override
   public Begun begin(Owner owner) {
+    return begin(owner, any -> {});
+  }
+
+  @Override
+  public Begun beginAfterTerm(Term seen, Owner owner) {
+    return begin(owner, stored -> StoredStop.requireTerm(seen, stored));
+  }
+
+  private Begun begin(Owner owner, Consumer<Term> checkTerm) {
     on(database -> {
       database.prepare();
       return true;
@@ -121,8 +131,10 @@ public final class SqlCheckpointStore implements StoredStop.Keeper, AuditStore {
           state.create(connection);
           new LateTables(place.dialect(), connection).createForCheckpoints();
           Optional<Stored> before = state.read(connection);
+          Term last = before.map(Stored::term).orElse(Term.NONE);
+          checkTerm.accept(last);
           StoredStop.refuseStart(before.flatMap(Stored::owner), owner);
-          Term term = before.map(Stored::term).orElse(Term.NONE).next();
+          Term term = last.next();
           state.setTerm(connection, term);
           state.setOwner(connection, term, Optional.of(owner));
           return new Begun(term, before.flatMap(Stored::checkpoint));

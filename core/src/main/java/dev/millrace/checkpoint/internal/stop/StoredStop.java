@@ -5,6 +5,7 @@ import dev.millrace.checkpoint.CheckpointStore.Owner;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.Term;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Optional;
@@ -27,6 +28,18 @@ public record StoredStop(Instant time) {
     /** Whether the store can answer while the target is down. */
     default boolean isApartFromTarget() {
       return false;
+    }
+
+    /**
+     * As {@link #begin}, for a command that has decided on what it read in the term {@code seen}.
+     * The default compares the terms in a separate request, so override it to make that atomic.
+     *
+     * @param seen {@link Term#NONE} if the store had no state
+     * @throws MillraceException {@code Fenced} if the store has another term
+     */
+    default Begun beginAfterTerm(Term seen, Owner owner) {
+      requireTerm(seen, read().map(Stored::term).orElse(Term.NONE));
+      return begin(owner);
     }
   }
 
@@ -58,6 +71,13 @@ public record StoredStop(Instant time) {
     Optional<StoredStop> stop = stored.flatMap(StoredStop::of);
     if (stop.isPresent() && of(next).isEmpty()) {
       throw stop.get().refusal();
+    }
+  }
+
+  /** The condition of {@link Keeper#beginAfterTerm}. */
+  public static void requireTerm(Term seen, Term stored) {
+    if (!stored.equals(seen)) {
+      throw Failure.fenced("another process has taken over the pipeline meanwhile", stored);
     }
   }
 

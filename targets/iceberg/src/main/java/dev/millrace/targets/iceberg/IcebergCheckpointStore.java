@@ -13,6 +13,7 @@ import dev.millrace.targets.iceberg.commit.ValueTable;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.bson.BsonTimestamp;
@@ -46,8 +47,18 @@ final class IcebergCheckpointStore implements StoredStop.Keeper, AuditStore {
 
   @Override
   public Begun begin(Owner owner) {
+    return begin(owner, any -> {});
+  }
+
+  @Override
+  public Begun beginAfterTerm(Term seen, Owner owner) {
+    return begin(owner, stored -> StoredStop.requireTerm(seen, stored));
+  }
+
+  private Begun begin(Owner owner, Consumer<Term> checkTerm) {
     LakeState begun =
         update(it -> {
+          checkTerm.accept(new Term(it.term()));
           StoredStop.refuseStart(Optional.ofNullable(it.owner()), owner);
           return it.ownedBy(it.term() + 1, owner);
         });

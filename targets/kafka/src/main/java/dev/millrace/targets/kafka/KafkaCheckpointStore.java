@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -97,6 +98,15 @@ final class KafkaCheckpointStore implements StoredStop.Keeper {
    */
   @Override
   public Begun begin(Owner owner) {
+    return begin(owner, any -> {});
+  }
+
+  @Override
+  public Begun beginAfterTerm(Term seen, Owner owner) {
+    return begin(owner, stored -> StoredStop.requireTerm(seen, stored));
+  }
+
+  private Begun begin(Owner owner, Consumer<Term> checkTerm) {
     lastSavedMark = null;
     return translatingErrors(
         "taking over the pipeline in",
@@ -107,6 +117,7 @@ final class KafkaCheckpointStore implements StoredStop.Keeper {
           boolean isReplaced = isReplaced();
           StateTopic.State begun =
               replaceState(found -> {
+                checkTerm.accept(found.term());
                 StoredStop.refuseStart(found.owner(), owner);
                 StateTopic.State before =
                     isReplaced && found.equals(StateTopic.State.NONE)

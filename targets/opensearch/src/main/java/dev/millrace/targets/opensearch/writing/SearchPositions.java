@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.Nullable;
@@ -70,10 +71,20 @@ public final class SearchPositions implements AdoptingStore, StoredStop.Keeper {
    */
   @Override
   public Begun beginAfter(Stored earlier, Owner owner) {
+    return begin(earlier, owner, any -> {});
+  }
+
+  @Override
+  public Begun beginAfterTerm(Term seen, Owner owner) {
+    return begin(NEVER_RAN, owner, stored -> StoredStop.requireTerm(seen, stored));
+  }
+
+  private Begun begin(Stored earlier, Owner owner, Consumer<Term> checkTerm) {
     index.create();
     return enterTerm(
         update(own -> {
           Stored last = MovedStore.merge(own, earlier);
+          checkTerm.accept(last.term());
           StoredStop.refuseStart(last.owner(), owner);
           return new Stored(last.term().next(), last.checkpoint(), Optional.of(owner));
         }));
