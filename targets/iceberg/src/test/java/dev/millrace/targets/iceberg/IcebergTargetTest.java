@@ -20,6 +20,7 @@ import dev.millrace.targets.Trial;
 import dev.millrace.targets.iceberg.RestServer.Fate;
 import dev.millrace.targets.iceberg.settings.TableLayout;
 import dev.millrace.targets.iceberg.table.RowFormat;
+import dev.millrace.testing.LoggedWarnings;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.SystemTest;
 import java.util.HashMap;
@@ -262,6 +263,18 @@ class IcebergTargetTest extends LakeFixture {
       assertThat(letters.countByCollection()).containsOnlyKeys(ORDERS);
       commit(put("{_id: 'malformed'}"));
       assertThat(letters.count(DeadLetterFilter.ALL)).isZero();
+    }
+  }
+
+  @Test
+  void logsADocumentOnceHoweverOftenItIsRejected() {
+    start("");
+    try (LoggedWarnings log = new LoggedWarnings()) {
+      commit(source.malformed(ORDERS));
+      commit(source.malformed(ORDERS));
+      sink.close();
+
+      assertThat(log.text()).containsOnlyOnce("Number: ");
     }
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.model.Change;
 import dev.millrace.model.Failure;
 import dev.millrace.targets.kafka.settings.ValueForm;
+import dev.millrace.testing.LoggedWarnings;
 import dev.millrace.testing.SystemTest;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -96,5 +97,17 @@ class KafkaLargeRecordsTest extends PipelineFixture {
     Failure failure = failure(() -> deliver(source.insert(users, document(1, 1_100_000))));
     assertThat(failure).isInstanceOf(Failure.Transient.class);
     assertThat(failure.message()).contains("--topic " + config.deadLetterTopic());
+  }
+
+  @Test
+  void logsADocumentOnceHoweverOftenItIsRejected() {
+    start();
+    try (LoggedWarnings log = new LoggedWarnings()) {
+      deliver(source.insert(users, document(1, 1_100_000)));
+      deliver(source.replace(users, document(1, 1_100_000)));
+      sink.close();
+
+      assertThat(log.text()).containsOnlyOnce("Number: ");
+    }
   }
 }

@@ -15,6 +15,7 @@ import dev.millrace.model.Operation;
 import dev.millrace.model.RawValue;
 import dev.millrace.sink.Delivery;
 import dev.millrace.sink.Parcel;
+import dev.millrace.testing.LoggedWarnings;
 import io.nats.client.api.StreamInfoOptions;
 import io.nats.client.impl.Headers;
 import java.util.ArrayList;
@@ -391,5 +392,16 @@ abstract class JetStreamLetterCases extends JetStreamFixture {
         Stream.concat(
             IntStream.range(4, 1_001).mapToObj(Samples::insert), Stream.of(Samples.rename(1_001))));
     assertThat(letters()).hasSize(3).allMatch(it -> it.namespace().collection().equals("other"));
+  }
+
+  @Test
+  void logsADocumentOnceHoweverOftenItIsRejected() {
+    try (LoggedWarnings log = new LoggedWarnings()) {
+      put(large(1));
+      put(update(2, 1, LARGE));
+      sink.close();
+
+      assertThat(log.text()).containsOnlyOnce("Number: ");
+    }
   }
 }

@@ -369,10 +369,12 @@ public final class LakeWriter implements Tables<RuntimeException>, AutoCloseable
     Checkpoint through = checkpoint().marked(mark.text());
     Contents contents = next.with(tables.entries());
     tables.vacatedNames().forEach(maintenance::watchDropped);
-    continueFrom(
+    Contents stored =
         protocol.commit(
             new PendingCommit(
-                id, through.toJson(), contents, tables.drops(), tables.renames(), changes)));
+                id, through.toJson(), contents, tables.drops(), tables.renames(), changes));
+    deadLetters.committed();
+    continueFrom(stored);
     index.retain(tables.entries());
     times.continueAfter(Optional.of(through));
     suspensions.continuesFrom(through, Set.of());
@@ -519,6 +521,7 @@ public final class LakeWriter implements Tables<RuntimeException>, AutoCloseable
 
   @Override
   public void close() {
+    deadLetters.flushLog();
     index.close();
     tables.all().forEach(CollectionTable::discard);
     memory.release();
