@@ -3,7 +3,7 @@ package dev.millrace.source.mongo;
 import com.mongodb.MongoCommandException;
 import com.mongodb.MongoException;
 import com.mongodb.client.MongoClient;
-import dev.millrace.internal.Mongosh;
+import dev.millrace.internal.advice.Mongosh;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;

@@ -3,7 +3,6 @@ package dev.millrace.internal.advice;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.internal.Mongosh;
 import java.io.IOException;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;

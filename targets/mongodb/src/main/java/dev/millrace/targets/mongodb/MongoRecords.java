@@ -3,7 +3,7 @@ package dev.millrace.targets.mongodb;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.Filters;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
-import dev.millrace.internal.Mongosh;
+import dev.millrace.internal.advice.Mongosh;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;

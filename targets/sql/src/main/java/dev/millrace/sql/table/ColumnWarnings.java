@@ -1,8 +1,8 @@
 package dev.millrace.sql.table;
 
 import dev.millrace.internal.MissingField;
-import dev.millrace.internal.Mongosh;
 import dev.millrace.internal.Reason;
+import dev.millrace.internal.advice.Mongosh;
 import dev.millrace.internal.advice.Shell;
 import dev.millrace.internal.log.Phrase;
 import dev.millrace.internal.log.Warning;

@@ -2,7 +2,7 @@ package dev.millrace.source.mongo.internal.lookup;
 
 import com.mongodb.MongoCommandException;
 import com.mongodb.client.MongoClient;
-import dev.millrace.internal.Mongosh;
+import dev.millrace.internal.advice.Mongosh;
 import dev.millrace.internal.log.WarnOnce;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.internal.time.Activity;

@@ -1,7 +1,7 @@
 package dev.millrace.source.mongo.internal.lookup;
 
 import com.mongodb.MongoCommandException;
-import dev.millrace.internal.Mongosh;
+import dev.millrace.internal.advice.Mongosh;
 import dev.millrace.internal.log.WarnOnce;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.ClusterTime;

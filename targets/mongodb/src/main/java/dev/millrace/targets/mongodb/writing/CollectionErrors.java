@@ -2,7 +2,7 @@ package dev.millrace.targets.mongodb.writing;
 
 import com.mongodb.MongoCredential;
 import com.mongodb.MongoException;
-import dev.millrace.internal.Mongosh;
+import dev.millrace.internal.advice.Mongosh;
 import dev.millrace.internal.log.Phrase;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Failure;

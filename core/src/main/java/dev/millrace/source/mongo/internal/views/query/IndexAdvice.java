@@ -1,6 +1,6 @@
 package dev.millrace.source.mongo.internal.views.query;
 
-import dev.millrace.internal.Mongosh;
+import dev.millrace.internal.advice.Mongosh;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;

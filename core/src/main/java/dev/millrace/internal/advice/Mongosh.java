@@ -1,6 +1,5 @@
-package dev.millrace.internal;
+package dev.millrace.internal.advice;
 
-import dev.millrace.internal.advice.Unprintable;
 import dev.millrace.model.Namespace;
 import org.bson.BsonDocument;
 import org.bson.BsonString;

@@ -1,4 +1,4 @@
-package dev.millrace.internal;
+package dev.millrace.internal.advice;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
