@@ -165,7 +165,7 @@ public final class Removal {
       }
     }
     if (!audited().isEmpty()) {
-      deletable.add("the progress of the audit");
+      deletable.add("the results of verify and the audit");
     }
     long letters = countDeadLetters();
     if (letters > 0 && deletesDeadLetters()) {

@@ -2,6 +2,7 @@ package dev.millrace.cli.common;
 
 import dev.millrace.api.ApiRequest;
 import dev.millrace.client.RunningInstance;
+import dev.millrace.config.HttpConfig;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.model.MillraceException;
 import dev.millrace.verify.record.VerifyRecord;
@@ -20,9 +21,9 @@ public final class InstanceUpdates {
   private InstanceUpdates() {}
 
   /** Call it after a change of the records of a pipeline that does not run. */
-  public static void recordsChanged(MillraceConfig config) {
+  public static void recordsChanged(HttpConfig http) {
     try {
-      RunningInstance.quick(config.http()).leading().pipelinesWithRecords(Optional.empty());
+      RunningInstance.quick(http).leading().pipelinesWithRecords(Optional.empty());
     } catch (MillraceException e) {
       LOG.debug("cannot ask the instance to read the records again", e);
     }

@@ -82,7 +82,7 @@ final class DeadLettersDiscard implements Callable<Integer> {
               : discardOne(store, filter, count, mayBeLastCopy);
       console.out().println("%,d discarded".formatted(discarded));
     }
-    InstanceUpdates.recordsChanged(config);
+    InstanceUpdates.recordsChanged(config.http());
     return ExitCode.OK;
   }
 

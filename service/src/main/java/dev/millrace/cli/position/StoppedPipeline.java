@@ -9,6 +9,7 @@ import dev.millrace.checkpoint.internal.stop.StoredStop;
 import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.common.InstanceUpdates;
 import dev.millrace.cli.common.PipelineOwners;
 import dev.millrace.config.CheckpointConfig;
 import dev.millrace.config.PipelineConfig;
@@ -125,6 +126,9 @@ public final class StoppedPipeline implements AutoCloseable {
     }
     if (stop.isEmpty()) {
       store.release(begun.term());
+    }
+    if (stop.isPresent() || hasOwnerAnswered) {
+      InstanceUpdates.recordsChanged(wiring.http());
     }
   }
 
