@@ -125,6 +125,15 @@ public final class Supervisor implements AutoCloseable {
     loop.earlierStarts.allowOverwrite(true);
   }
 
+  /**
+   * Sets what the supervising thread does before the first attempt of each leadership, and after
+   * each stop on request. The state is {@code Starting} then, and the pipeline has no connections.
+   */
+  @Internal
+  public void beforeStarts(Runnable work) {
+    loop.beforeStarts = work;
+  }
+
   public void start() {
     loop.thread.start();
   }

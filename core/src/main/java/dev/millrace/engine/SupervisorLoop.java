@@ -66,6 +66,9 @@ final class SupervisorLoop {
   /** See {@link Supervisor#retryIf}. */
   volatile Predicate<Failure> retriesDeniedAccess = failure -> false;
 
+  /** See {@link Supervisor#beforeStarts}. */
+  volatile Runnable beforeStarts = () -> {};
+
   private final MetricsRecorder metrics;
   private final HistoryWatch history;
 
@@ -280,6 +283,9 @@ final class SupervisorLoop {
       requests.connecting();
       PipelinePlan current = plan.watchedBy(connections);
       status.become(new PipelineState.Starting(attempt, lastError));
+      if (attempt == 1) {
+        beforeStarts.run();
+      }
       Optional<MillraceException> error = attempt(current, attempts, lead);
       if (error.isEmpty()) {
         // A request also ends a run without an error, but the pipeline's work is not done then.

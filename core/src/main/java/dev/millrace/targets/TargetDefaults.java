@@ -106,6 +106,14 @@ public interface TargetDefaults {
     return false;
   }
 
+  /**
+   * Whether a user may have no more connections than the running pipeline needs. A start then reads
+   * what the verdict needs before the pipeline connects, and not meanwhile.
+   */
+  default boolean limitsConnections() {
+    return false;
+  }
+
   /** Whether the process may exit when the pipeline ends, as in a shell pipe. */
   default boolean endsWithItsReader() {
     return false;

@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param moreCollections the number of further collections with such rows
  * @param rows examples of such rows
  * @param moreRows the number of further such rows
+ * @param outdated whether these rows were repaired since, or a later comparison has found differences
  */
 public record VerificationInfo(
     String state,
@@ -23,7 +24,7 @@ public record VerificationInfo(
     List<Collection> collections,
     long moreCollections,
     List<Row> rows,
-    long moreRows) {
+    long moreRows, boolean outdated) {
 
   /** The number of a collection's rows that differ in each way. */
   public record Collection(String name, long missing, long different, long extra) {}
@@ -35,6 +36,6 @@ public record VerificationInfo(
   public record Row(String collection, Optional<String> id, String how) {}
 
   public static VerificationInfo withoutResult(String state, String message) {
-    return new VerificationInfo(state, message, 0, false, List.of(), 0, List.of(), 0);
+    return new VerificationInfo(state, message, 0, false, List.of(), 0, List.of(), 0, false);
   }
 }

@@ -1,5 +1,6 @@
 package dev.millrace.health;
 
+import java.util.Optional;
 import dev.millrace.health.RecordReader.Reading;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
@@ -31,6 +32,10 @@ final class KeptFindings {
     return findings;
   }
 
+  synchronized Optional<VerifyRecord> unsaved() {
+    return isUnsaved ? Optional.of(findings) : Optional.empty();
+  }
+
   VerifyRecord stored() {
     return stored;
   }
@@ -53,7 +58,7 @@ final class KeptFindings {
     findings =
         records
             .checkpoint()
-            .map(it -> newest.after(it.copy()).withoutCounted(records.missingValues()))
+            .map(it -> newest.after(it.copy()).within(reading.scope()).withoutCounted(records.missingValues()))
             .orElse(VerifyRecord.NONE);
     return findings;
   }

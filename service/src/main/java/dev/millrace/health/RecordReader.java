@@ -1,5 +1,7 @@
 package dev.millrace.health;
 
+import dev.millrace.model.Namespace;
+import java.util.function.Predicate;
 import dev.millrace.verify.RowId;
 import dev.millrace.verify.record.VerifyRecord;
 import java.util.Map;
@@ -13,8 +15,10 @@ import org.bson.BsonValue;
 public interface RecordReader {
   /**
    * @param canKeepVerified false if the checkpoint store has no place for a {@link VerifyRecord}
+   * @param isEmpty whether the checkpoint store does not know the pipeline
+   * @param scope the collections that the pipeline replicates
    */
-  record Reading(StoredRecords records, VerifyRecord verified, boolean canKeepVerified) {}
+  record Reading(StoredRecords records, VerifyRecord verified, boolean canKeepVerified, boolean isEmpty, Predicate<Namespace> scope) {}
 
   /**
    * @param isRunning whether the pipeline runs. It then counts its dead letters itself

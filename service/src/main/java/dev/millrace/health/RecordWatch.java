@@ -41,6 +41,7 @@ public final class RecordWatch {
   private final LongSupplier nanos;
 
   private @Nullable Known known;
+  private boolean isOutdated = true;
   private @Nullable Attempt last;
 
   /** Completes when the running reading ends; null if none runs. */
@@ -86,14 +87,20 @@ public final class RecordWatch {
     return pipeline.now().isElsewhere() ? VerifyRecord.NONE : kept.findings();
   }
 
-  /** Whether the pipeline runs, but its records have not been read since it took its term. */
+  /** Whether the pipeline runs, and the records of its start are neither read nor unreadable. */
   public synchronized boolean isAwaited() {
-    Moment now = pipeline.now();
-    Known read = known;
-    Attempt before = last;
-    return now.isRunning()
-        && (read == null || !read.began().state().equals(now.state()))
-        && (before == null || !before.began().state().equals(now.state()));
+    return isOutdated && pipeline.now().isRunning();
+  }
+
+  /** Reads because a start begins: another process or a command may have changed the records. */
+  public synchronized CompletableFuture<Void> readForStart() {
+    isOutdated = true;
+    return read();
+  }
+
+  /** Call it before the first reading. */
+  public void continueAfter(RecordWatch predecessor) {
+    predecessor.kept.unsaved().ifPresent(kept::add);
   }
 
   /** Adds the result of a comparison, and stores it. */
@@ -128,7 +135,7 @@ public final class RecordWatch {
   private boolean isDue(Moment now) {
     Attempt before = last;
     if (before == null || isAwaited()) {
-      return !(now.state() instanceof PipelineState.Starting);
+      return now.isRunning();
     }
     Known read = known;
     Set<Namespace> toStore =
@@ -145,12 +152,15 @@ public final class RecordWatch {
       // A command on another machine may have removed the position that is said to be in danger.
       return read == null || (now.isShortOfOplog() && waited >= PAUSE_WHILE_STOPPED.toNanos());
     }
-    if (before.errors() > 0 || now.runs() != before.began().runs()) {
+    // A reading before a start also serves the run that follows.
+    if (now.runs() > before.began().runs() + (before.began().isRunning() ? 0 : 1)) {
       return true;
     }
     // Any change can be the cure. One more reading follows the last, which may not have seen it.
     boolean hasTrouble = !kept.stored().isEmpty() || (read != null && read.records().lacksValues());
-    return hasTrouble && (now.changes() != before.began().changes() || !before.wasQuiet());
+    return before.errors() > 0
+        ? hasTrouble || read == null || !toStore.isEmpty() || kept.unsaved().isPresent()
+        : hasTrouble && (now.changes() != before.began().changes() || !before.wasQuiet());
   }
 
   private static long pauseAfter(Attempt before) {
@@ -179,6 +189,10 @@ public final class RecordWatch {
 
   private void review(Moment began) {
     RecordReader.Reading reading = reader.read(began.isRunning());
+    if (reading.isEmpty() && !began.isRunning() && !(began.state() instanceof PipelineState.Starting)) {
+      // An operator may be restoring the target. A removal leaves the stop in the store.
+      return;
+    }
     pipeline.found(reading.records(), began);
     VerifyRecord adopted = show(reading, began);
     kept.review(adopted, reading, began.isRunning() ? uncounted(reading.records()) : Map.of());
@@ -187,6 +201,7 @@ public final class RecordWatch {
   private synchronized VerifyRecord show(RecordReader.Reading reading, Moment began) {
     Known before = known;
     known = new Known(reading.records(), began);
+    isOutdated = false;
     return kept.adopt(
         reading,
         before != null
@@ -204,6 +219,7 @@ public final class RecordWatch {
 
   private synchronized void ended(Moment began, long beganNanos, boolean hasWorked) {
     Attempt before = last;
+    isOutdated &= !began.isRunning();
     long now = nanos.getAsLong();
     last =
         new Attempt(

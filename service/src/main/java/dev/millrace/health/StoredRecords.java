@@ -1,5 +1,6 @@
 package dev.millrace.health;
 
+import java.util.Set;
 import dev.millrace.engine.CopyView;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
@@ -19,12 +20,15 @@ import java.util.TreeMap;
  * @param deadLetters empty if they were not counted
  * @param missingValues has each collection that the target could count, also if it lacks nothing
  * @param isCountedBySink whether each run counts the missing values of older rows itself
+ * @param suspended read only for a pipeline that is stopped on request
  */
 public record StoredRecords(
     Optional<Checkpoint> checkpoint,
     OptionalLong deadLetters,
     Map<Namespace, Map<String, Long>> missingValues,
-    boolean isCountedBySink) {
+    boolean isCountedBySink, Set<Namespace> suspended) {
+
+  private static final String SUSPENDED = "Its table rejected changes before the stop. The next start shows why.";
 
   /** Whether a later start can find out which values the collection's columns lack. */
   boolean canCount(Namespace collection) {
@@ -54,19 +58,19 @@ public record StoredRecords(
         stored.edits());
   }
 
-  private static CopyView.Collection collection(
+  private CopyView.Collection collection(
       Namespace name, CollectionCopy copy, CopyState.Edits edits) {
     return new CopyView.Collection(
         name,
         copy.status(),
-        copy.reason(),
+        suspended.contains(name) ? SUSPENDED : copy.reason(),
         copy.copied(),
         copy.estimated(),
         /* rangesComplete= */ 0,
         /* ranges= */ 0,
         /* reading= */ 0,
         edits.pauses(name),
-        /* suspended= */ false,
+        suspended.contains(name),
         copy.hasSharedIds());
   }
 }

@@ -180,7 +180,7 @@ final class PipelineHealth {
       return new HealthInfo(
           BEHIND,
           reason + ", and it has no resume position",
-          "To complete its removal, delete it from the configuration, and run `millrace reload`.");
+          "If you have removed it, delete it from the configuration, and run `millrace reload`.");
     }
     return stop.storeError()
         .map(why ->
@@ -301,6 +301,9 @@ final class PipelineHealth {
   }
 
   private String repairAdvice() {
+    if (!pipeline.config().copy().isOn()) {
+      return "Find out what wrote to the target. With `snapshot: never`, only a change of its document repairs a row.";
+    }
     return isStopped()
         ? "Find out what wrote to the target. `millrace verify --repair` repairs them once the pipeline runs."
         : "Find out what wrote to the target, then run `millrace verify --repair`.";

@@ -25,11 +25,23 @@ public interface Verifications {
    *
    * @param counts replaces the message for a request without the token. It must contain nothing
    *     from a document, and no error text
+   * @param isInVerdict whether the verdict has got rows of this result
    */
-  record Status(VerificationInfo full, String counts) {
+  record Status(VerificationInfo full, String counts, boolean isInVerdict) {
     public static final Status NONE = new Status(VerificationInfo.withoutResult("none", ""), "");
 
-    VerificationInfo as(Disclosure shown) {
+    public Status(VerificationInfo full, String counts) {
+      this(full, counts, false);
+    }
+
+    public Status inVerdict(boolean hasRows) {
+      return new Status(full, counts, hasRows);
+    }
+
+    /**
+     * @param verdictHasRows whether the verdict now has rows that some comparison has found
+     */
+    VerificationInfo as(Disclosure shown, boolean verdictHasRows) {
       return new VerificationInfo(
           full.state(),
           shown == Disclosure.ALL ? full.message() : counts,
@@ -40,7 +52,7 @@ public interface Verifications {
           full.rows().stream()
               .map(it -> new Row(it.collection(), it.id().flatMap(shown::ofDocument), it.how()))
               .toList(),
-          full.moreRows());
+          full.moreRows(), verdictHasRows ? full.equal() : isInVerdict);
     }
   }
 

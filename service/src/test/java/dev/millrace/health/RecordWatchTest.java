@@ -54,9 +54,7 @@ class RecordWatchTest {
           new Checkpoint(Position.of("8200000001000000012B0229296E04"), new Term(1), "", "", "");
       return new Reading(
           new StoredRecords(
-              Optional.of(checkpoint), OptionalLong.empty(), Map.of(ORDERS, missing), false),
-          stored,
-          true);
+              Optional.of(checkpoint), OptionalLong.empty(), Map.of(ORDERS, missing), false, Set.of()), stored, true, false, any -> true);
     }
 
     @Override
@@ -132,6 +130,31 @@ class RecordWatchTest {
     runs++;
     assertThat(readsAfter(HOURS)).isTrue();
     assertThat(readsAfter(HOURS)).isFalse();
+  }
+
+  @Test
+  void aReadingBeforeTheStartServesItsRunButAFailedOneDoesNot() {
+    for (boolean isDown : new boolean[] {false, true}) {
+      state = new PipelineState.Starting(1);
+      servers.isDown = isDown;
+      finish(watch.readForStart());
+      servers.isDown = false;
+      state = new PipelineState.Running(new Term(++runs));
+
+      assertThat(watch.isAwaited()).isEqualTo(isDown);
+      assertThat(readsAfter(HOURS)).isEqualTo(isDown);
+    }
+  }
+
+  @Test
+  void aSuccessorTakesOverWhatCouldNotBeStored() {
+    servers.refusesWrites = true;
+    finish(watch.add(differs(1)));
+    RecordWatch successor = new RecordWatch(servers, servers, work::add, () -> nanos);
+    successor.continueAfter(watch);
+    finish(successor.readForStart());
+
+    assertThat(successor.verified().notedRows()).containsOnlyKeys(row(1));
   }
 
   @Test
@@ -229,8 +252,9 @@ class RecordWatchTest {
     servers.stored = differs(2);
     state = new PipelineState.Running(new Term(3));
     runs++;
+    CompletableFuture<Void> reading = watch.readForStart();
     assertThat(watch.isAwaited()).isTrue();
-    assertThat(readsAfter(Duration.ZERO)).isTrue();
+    finish(reading);
     assertThat(watch.verified().notedRows()).containsOnlyKeys(row(2));
   }
 }

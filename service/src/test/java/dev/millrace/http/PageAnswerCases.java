@@ -1,5 +1,6 @@
 package dev.millrace.http;
 
+import dev.millrace.verify.record.VerifyRecord;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -102,9 +103,8 @@ abstract class PageAnswerCases extends PageFixture {
             List.of(new VerificationInfo.Collection("shop.orders", 2, 1, 0)),
             0,
             List.of(new VerificationInfo.Row("shop.orders", Optional.of(EVIL), "missing")),
-            2);
-    // A dead letter gives the verdict that the differences would give.
-    shop.letters.add(letter("7", "{}"));
+            2, false);
+    shop.verifyFindsARow();
     openWithToken();
     press("Verify");
     sees("And 2 more rows.");
@@ -122,9 +122,22 @@ abstract class PageAnswerCases extends PageFixture {
     confirmWithToken(TOKEN, "Show");
     sees(EVIL);
 
-    shop.letters.clear();
+    shop.verified = VerifyRecord.NONE;
+    shop.letters.add(letter("7", "{}"));
     sees("The rows that Verify found no longer differ");
     assertThat(shown(".verification .bad, .verification td")).isEmpty();
+  }
+
+  @Test
+  void aGreenResultOfVerifyGoesWhenALaterComparisonFindsARow() {
+    verifications.result = new VerificationInfo("done", "no difference", 0, true, List.of(), 0, List.of(), 0, false);
+    openWithToken();
+    press("Verify");
+    sees("no difference");
+
+    shop.verifyFindsARow();
+    sees("A later comparison has found rows that differ");
+    assertThat(shown(".verification .good")).isEmpty();
   }
 
   @Test

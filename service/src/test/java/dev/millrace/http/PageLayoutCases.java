@@ -132,8 +132,8 @@ abstract class PageLayoutCases extends PageFixture {
             false,
             List.of(new VerificationInfo.Collection("shop.orders", 0, 1, 0)),
             0,
-            List.of(new VerificationInfo.Row("shop.orders", Optional.of("7".repeat(100)), "extra")),
-            0);
+            List.of(new VerificationInfo.Row("shop.orders", Optional.of("7".repeat(100)), "extra")), 0, false);
+    shop.verifyFindsARow();
     verifications.start(shop.config());
     openWithToken();
     pipelines.add(other);

@@ -1,5 +1,8 @@
 package dev.millrace.http;
 
+import org.bson.BsonInt32;
+import dev.millrace.verify.RowId;
+import dev.millrace.verify.record.VerifyRecord;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.deadletters.DeadLetter;
 import dev.millrace.deadletters.DeadLetterFilter;
@@ -47,6 +50,7 @@ final class ShownPipeline implements PipelineHandle {
   volatile Optional<FailedProbe> failedProbe = Optional.empty();
   volatile Instant lastDelivery = Instant.EPOCH;
   volatile boolean awaitsRecords;
+  volatile VerifyRecord verified = VerifyRecord.NONE;
   volatile long historyLeftSeconds = -1;
   volatile Map<Activity, Double> activityShares = Map.of();
   volatile Map<Namespace, Double> tableShares = Map.of();
@@ -134,6 +138,15 @@ final class ShownPipeline implements PipelineHandle {
   @Override
   public boolean awaitsRecords() {
     return awaitsRecords;
+  }
+
+  @Override
+  public VerifyRecord verified() {
+    return verified;
+  }
+
+  void verifyFindsARow() {
+    verified = VerifyRecord.ofRows(Map.of(new RowId(new Namespace("shop", "orders"), "7"), new BsonInt32(7)));
   }
 
   @Override

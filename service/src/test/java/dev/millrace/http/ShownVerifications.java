@@ -10,7 +10,7 @@ final class ShownVerifications implements Verifications {
 
   @Override
   public void start(PipelineConfig pipeline) {
-    status = new Status(result, "only the counts");
+    status = new Status(result, "only the counts", !result.rows().isEmpty());
   }
 
   @Override

@@ -177,6 +177,25 @@ public final class Verification implements AutoCloseable {
   }
 
   /**
+   * Whether rows differ in a pipeline that works as it should: the next scan delivers what has
+   * changed, and without a snapshot the older documents have no rows.
+   */
+  public boolean expectsDifferences() {
+    return checkpoint.position().isOfScan() || !checkpoint.copy().active();
+  }
+
+  /** The rows whose difference the pipeline's settings do not explain. */
+  public Map<RowId, BsonValue> unexpected(Findings found) {
+    Map<RowId, BsonValue> rows = new LinkedHashMap<>();
+    found.differing().forEach((row, it) -> {
+      if (!expectsDifferences() || (!checkpoint.position().isOfScan() && it.how() != Difference.MISSING)) {
+        rows.put(row, it.id());
+      }
+    });
+    return rows;
+  }
+
+  /**
    * Checks rows again that differed earlier, and returns those that no longer count as a
    * difference: they are equal, have a dead letter, or the pipeline no longer replicates their
    * collection.

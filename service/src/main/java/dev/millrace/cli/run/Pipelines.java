@@ -219,7 +219,7 @@ final class Pipelines implements Reloader.PipelineControl {
             probes,
             /* watchesRecords= */ acceptsStops);
     probes.forget(name);
-    wired.put(name, pipeline);
+    Optional.ofNullable(wired.put(name, pipeline)).ifPresent(pipeline::continueAfter);
     Supervisor next = pipeline.supervisor();
     if (acceptsStops) {
       next.acceptStops(this::stopChanged);

@@ -1,5 +1,6 @@
 package dev.millrace.cli.run;
 
+import java.util.concurrent.CompletableFuture;
 import dev.millrace.cli.verify.SupervisedAudit;
 import dev.millrace.config.LoginFiles.Server;
 import dev.millrace.config.PipelineConfig;
@@ -37,6 +38,9 @@ import java.util.function.Function;
  */
 final class WiredPipeline implements LoginRotation.Rotated {
   private static final int PROBE_ATTEMPTS = 3;
+
+  /** A slower reading continues beside the start. */
+  private static final Duration READING_BEFORE_START = Duration.ofSeconds(2);
 
   /** How long a stop may take beyond {@code stop_within}, to close connections and to be stored. */
   private static final Duration STORING_A_STOP_WITHIN = Duration.ofSeconds(40);
@@ -94,6 +98,20 @@ final class WiredPipeline implements LoginRotation.Rotated {
             () -> probes.of(config.name()));
   }
 
+  private void readBeforeStart(RecordWatch watch) {
+    CompletableFuture<Void> shown = watch.readForStart();
+    if (config.target().limitsConnections()) {
+      shown.copy().completeOnTimeout(null, READING_BEFORE_START.toMillis(), TimeUnit.MILLISECONDS).join();
+    }
+  }
+
+  /** Takes over the findings that the predecessor could not store, if they are of the same target. */
+  void continueAfter(WiredPipeline predecessor) {
+    if (predecessor.config.target().equals(config.target())) {
+      records.ifPresent(it -> predecessor.records.ifPresent(it::continueAfter));
+    }
+  }
+
   private void readRecords(Runnable reading) {
     Thread.ofPlatform()
         .daemon()
@@ -120,10 +138,10 @@ final class WiredPipeline implements LoginRotation.Rotated {
 
   void start() {
     supervisor.retryIf(this::isRotation);
+    records.ifPresent(it -> supervisor.beforeStarts(() -> readBeforeStart(it)));
     supervisor.start();
     audit.ifPresent(Audit::start);
-    // Until the first reading, the verdict cannot be "well".
-    records.ifPresent(it -> supervisor.begun().thenRun(it::readIfDue));
+    
     rotation.start();
   }
 

@@ -1,5 +1,10 @@
 package dev.millrace.cli.run;
 
+import dev.millrace.checkpoint.internal.stop.StoredStop;
+import org.jspecify.annotations.Nullable;
+import dev.millrace.model.CollectionCopy;
+import java.util.stream.Collectors;
+import java.util.function.Predicate;
 import dev.millrace.checkpoint.AuditStore;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
@@ -54,12 +59,20 @@ record WiredRecordReader(
       audit.get().show(stored.get().term(), texts);
     }
     Optional<Checkpoint> checkpoint = stored.flatMap(Stored::checkpoint);
+    Predicate<Namespace> scope =
+        config.get().source().scope(Set.of()).edited(checkpoint.map(Checkpoint::copy).orElse(CopyState.NONE).edits())::includes;
+    OptionalLong deadLetters = isRunning || stored.isEmpty() ? OptionalLong.empty() : deadLetters();
+    boolean isStopped = stored.flatMap(StoredStop::in).isPresent();
     return new Reading(
-        records(checkpoint, isRunning || stored.isEmpty() ? OptionalLong.empty() : deadLetters()),
+        checkpoint
+            .map(it -> records(it, deadLetters, scope, isStopped))
+            .orElse(new StoredRecords(checkpoint, deadLetters, Map.of(), false, Set.of())),
         Optional.ofNullable(texts.get(VerifyRecordJson.KEY))
             .flatMap(VerifyRecordJson::read)
             .orElse(VerifyRecord.NONE),
-        keepsTexts);
+        keepsTexts,
+        stored.isEmpty(),
+        scope);
   }
 
   private OptionalLong deadLetters() {
@@ -68,20 +81,28 @@ record WiredRecordReader(
     }
   }
 
-  private StoredRecords records(Optional<Checkpoint> checkpoint, OptionalLong deadLetters) {
-    PipelineConfig pipeline = config.get();
-    try (TableView tables = checkpoint.flatMap(any -> wiring.tablesIfAny(pipeline)).orElse(null)) {
+  private StoredRecords records(
+      Checkpoint checkpoint, OptionalLong deadLetters, Predicate<Namespace> scope, boolean isStopped) {
+    Map<Namespace, CollectionCopy> snapshots = checkpoint.copy().collections();
+    try (TableView tables = wiring.tablesIfAny(config.get()).orElse(null)) {
       if (tables == null) {
-        return new StoredRecords(checkpoint, deadLetters, Map.of(), true);
+        return new StoredRecords(Optional.of(checkpoint), deadLetters, Map.of(), true, Set.of());
       }
-      CopyState.Edits edits = checkpoint.orElseThrow().copy().edits();
       return new StoredRecords(
-          checkpoint,
+          Optional.of(checkpoint),
           deadLetters,
-          tables.countMissingValuesQuickly(
-              pipeline.source().scope(Set.of()).edited(edits)::includes),
-          tables.sinkCountsOlderRows());
+          tables.countMissingValuesQuickly(scope.and(it -> !isDropped(snapshots.get(it)))),
+          tables.sinkCountsOlderRows(),
+          snapshots.entrySet().stream()
+              .filter(it -> isStopped && it.getValue().isPending() && tables.isBehind(it.getKey()))
+              .map(Map.Entry::getKey)
+              .collect(Collectors.toSet()));
     }
+  }
+
+  /** The settings may keep its rows, but nothing could correct them. */
+  private static boolean isDropped(@Nullable CollectionCopy snapshot) {
+    return snapshot != null && snapshot.uuid() == null && !snapshot.isPending();
   }
 
   @Override

@@ -110,11 +110,12 @@ public final class BackgroundVerifications implements Verifications {
               Comparison.open(
                   new Wiring(config), pipeline, PATIENCE, limiters.apply(pipeline), progress)) {
         Findings found = comparison.verification().run();
-        results.accept(pipeline.name(), VerifyRecord.of(found));
+        VerifyRecord kept = VerifyRecord.of(found, comparison.verification().unexpected(found));
+        results.accept(pipeline.name(), kept);
         VerificationResult result =
             new VerificationResult(found, pipeline.source().noun(), Instant.now());
         LOG.info("pipeline {}: {}", pipeline.name(), result.logLine());
-        return result.status();
+        return result.status().inVerdict(!kept.differingRows().isEmpty());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -92,7 +92,7 @@ final class VerificationResult {
             listed,
             collections.size() - listed.size(),
             rows,
-            found.differing().size() - rows.size()),
+            found.differing().size() - rows.size(), false),
         sentence(counts()) + (results.isEmpty() ? "" : " The details require the token."));
   }
 

@@ -300,12 +300,12 @@ public final class VerifyCommand implements Callable<Integer> {
         }
         VerifyReport report = new VerifyReport(one.name(), one.source().noun(), found, begun);
         report.examples(console.err());
-        VerifyRecord result = VerifyRecord.of(found);
+        VerifyRecord result = VerifyRecord.of(found, verification.unexpected(found));
         if (repair) {
           requestRepair(report, refresh);
           long repaired = verification.countRepaired(found.differing());
           report.repaired(repaired);
-          result = repaired == found.differing().size() ? VerifyRecord.ofRepaired(found) : result;
+          result = repaired == found.differing().size() ? VerifyRecord.of(found, Map.of()) : result;
         } else if (options.hasAddresses() && found.repairable() > 0) {
           console
               .err()
@@ -337,7 +337,7 @@ public final class VerifyCommand implements Callable<Integer> {
         report.repaired(verification.ofDocuments(inquiry.parts(), choice(one))::again);
       }
       // The instance checks these rows again, and so notices those that were repaired.
-      tellInstance(config, one, VerifyRecord.ofRows(report.toRepair()));
+      tellInstance(config, one, VerifyRecord.ofRows(verification.expectsDifferences() ? Map.of() : report.toRepair()));
       return report;
     }
   }

@@ -81,7 +81,7 @@ class Body {
     this.pause = add("Pause snapshots", "pause", "Millrace copies no more existing documents until you resume. It continues to deliver changes.");
     this.resume = add("Resume snapshots", "resume", "Millrace continues to copy existing documents.");
     // The comparison reports its own progress.
-    add("Verify", "verify", "Millrace compares every document in MongoDB with the target. This only reads, but takes time and loads both.", () => null);
+    add("Verify", "verify", "Millrace compares every document in MongoDB with the target. This changes no row, but takes time and loads both.", () => null);
   }
 
   update(p, snapshot) {

@@ -11,14 +11,13 @@ const number = n => cell => {
   cell.className = n ? "number" : "number quiet";
 };
 
-const OUTDATED = {
+const REPAIRED = {
   state: "outdated", message: "The rows that Verify found no longer differ, as far as Millrace knows.", collections: [], rows: [] };
+
+const OVERTAKEN = { ...REPAIRED, message: "A later comparison has found rows that differ. To see them, press “Verify”." };
 
 export class Verification {
   #answer;
-
-  /** The message of a result whose differences the verdict no longer includes, for example after a repair. */
-  #outdated;
 
   constructor(pipeline, node) {
     this.node = node;
@@ -35,14 +34,12 @@ export class Verification {
     $(".rows", node).ariaLabel = "Rows that Verify found in " + pipeline;
   }
 
-  update({ health }) {
-    this.#outdated = this.#answer?.collections.length && health && health.verdict !== "needs_you" ? this.#answer.message : undefined;
-    if (this.#answer) this.#show();
+  update() {
     this.poll.ifOlderThan(1900);
   }
 
   #show() {
-    const answer = this.#answer.message === this.#outdated ? OUTDATED : this.#answer;
+    const answer = !this.#answer.outdated ? this.#answer : this.#answer.equal ? OVERTAKEN : REPAIRED;
     const { collections, more_collections: moreCollections, rows, more_rows: moreRows } = answer;
     const at = selector => $(selector, this.node), named = rows.filter(row => row.id !== null);
     this.node.hidden = answer.state === "none";

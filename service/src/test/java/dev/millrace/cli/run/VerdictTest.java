@@ -1,5 +1,6 @@
 package dev.millrace.cli.run;
 
+import com.mongodb.MongoNamespace;
 import static dev.millrace.api.HealthInfo.BEHIND;
 import static dev.millrace.api.HealthInfo.NEEDS_YOU;
 import static dev.millrace.api.HealthInfo.WELL;
@@ -89,6 +90,24 @@ class VerdictTest {
           it.setTotal(1, 1);
           assertThat(it.run("snapshot", "orders").code()).isZero();
         }),
+    VERIFY_BEFORE_A_RENAME(
+        "purchases",
+        it -> {
+          it.execute(DAMAGE);
+          assertThat(it.run("verify").code()).isOne();
+          it.collection("orders").renameCollection(new MongoNamespace(it.database, "purchases"));
+        },
+        it -> assertThat(it.run("verify", "--repair").code()).isZero()),
+    SUSPENSION(
+        "invoices is suspended",
+        it -> {
+          it.execute("CREATE TABLE invoices AS SELECT 1 AS of_another_program");
+          it.collection("invoices").insertOne(new Document("_id", 1));
+        },
+        it -> {
+          it.execute("DROP TABLE invoices");
+          it.post("restart");
+        }),
     VERIFY_OF_THE_PAGE(
         "verify has found a difference in 1 row",
         it -> {
@@ -174,20 +193,24 @@ class VerdictTest {
 
   private void begin(String ofPipeline, String ofSink) throws IOException {
     Lab.postgres().createDatabase(database);
+    execute("CREATE ROLE %1$s LOGIN; ALTER DATABASE %1$s OWNER TO %1$s".formatted(database));
     collection("orders")
         .insertMany(
             IntStream.range(0, 10)
                 .mapToObj(it -> new Document("_id", it).append("total", it))
                 .toList());
     collection("visits").insertOne(new Document("_id", 0));
-    String url =
-        Lab.postgres().uri(database).replace(":" + Lab.postgres().port(), ":" + link.port());
+    configure(ofPipeline, ofSink);
+    restartProcess();
+    awaitVerdict(WELL, "");
+  }
+
+  private void configure(String ofPipeline, String ofSink) throws IOException {
+    String url = "postgresql://%s@127.0.0.1:%d/%s".formatted(database, link.port(), database);
     Files.writeString(
         file(),
         "{http: {port: %d, token: t}, pipelines: [{name: shop, source: {uri: '%s'}, %s sink: {type: postgres, %s url: '%s'}}]}"
             .formatted(port, Lab.mongo().uri(database), ofPipeline, ofSink, url));
-    restartProcess();
-    awaitVerdict(WELL, "");
   }
 
   private MongoCollection<Document> collection(String name) {
@@ -393,6 +416,50 @@ class VerdictTest {
 
     assertThat(run("deadletters", "discard", "--all", "--yes").code()).isZero();
     assertIs(health(), BEHIND, "stopped on request");
+  }
+
+  @Test
+  void needsNoMoreConnectionsThanThePipelineKeeps() throws IOException {
+    begin("", "");
+    execute("ALTER ROLE %s CONNECTION LIMIT 2".formatted(database));
+    assertThat(statusOf("/health")).isEqualTo(200);
+    assertThat(run("status").out()).contains("well");
+
+    Trouble.MISSING_VALUE.cause.accept(this);
+    awaitVerdict(NEEDS_YOU, Trouble.MISSING_VALUE.words);
+    program.orElseThrow().close();
+    await().until(() -> query("SELECT pid FROM pg_stat_activity WHERE usename = current_database()").isEmpty());
+    restartProcess();
+    awaitRunning();
+    assertIs(health(), NEEDS_YOU, Trouble.MISSING_VALUE.words);
+  }
+
+  @Test
+  void olderDocumentsWithoutRowsAreNoTroubleWithoutSnapshots() throws IOException {
+    begin("snapshot: never,", "");
+
+    assertThat(run("verify").code()).isOne();
+    assertIs(health(), WELL, "");
+  }
+
+  @Test
+  void aFindingEndsWhenItsCollectionLeavesThePipeline() throws IOException {
+    begin("", "");
+    execute("INSERT INTO orders (id, document, version) SELECT n, '{}', version FROM generate_series(100, 500) n, orders WHERE id = '1'");
+    assertThat(run("verify").code()).isOne();
+    assertIs(health(), NEEDS_YOU, "401 rows");
+
+    assertThat(run("collections", "remove", "orders").code()).isZero();
+    awaitVerdict(WELL, "");
+  }
+
+  @Test
+  void aTargetThatIsBeingRestoredIsNotTakenForARemoval() throws IOException {
+    begin("", "");
+    post("stop");
+    execute("ALTER TABLE millrace_state RENAME TO elsewhere");
+
+    assertThat(run("status").out()).contains("millrace start", "oplog still contains");
   }
 
   @Test

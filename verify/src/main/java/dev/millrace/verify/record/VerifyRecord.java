@@ -1,5 +1,8 @@
 package dev.millrace.verify.record;
 
+import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
+import java.util.Objects;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
@@ -39,14 +42,14 @@ public record VerifyRecord(Map<Namespace, Found> collections) {
    * @param unnoted how many further rows differ
    * @param missingValues the values that queries miss, by field
    * @param isWhole whether the whole collection was compared, so that earlier findings are outdated
-   * @param snapshot identifies the snapshot that had filled the table; empty until it is looked up
+   * @param origin empty until it is looked up
    */
   public record Found(
       Map<String, BsonValue> noted,
       long unnoted,
       Map<String, Long> missingValues,
       boolean isWhole,
-      Optional<String> snapshot) {
+      Optional<Origin> origin) {
     public long rows() {
       return noted.size() + unnoted;
     }
@@ -65,7 +68,30 @@ public record VerifyRecord(Map<Namespace, Found> collections) {
           .forEach(it -> both.put(it.getKey(), it.getValue()));
       // The later rows may be among those that were only counted.
       long rows = Math.max(rows(), later.rows());
-      return new Found(both, Math.max(0, rows - both.size()), missingValues, isWhole, snapshot);
+      return new Found(both, Math.max(0, rows - both.size()), missingValues, isWhole, origin);
+    }
+  }
+
+  /**
+   * Where a table's rows came from. Each part is empty if the pipeline does not record it.
+   *
+   * @param snapshot identifies the snapshot that has filled the table
+   * @param uuid identifies the collection, also after a rename
+   */
+  public record Origin(String snapshot, String uuid) {
+    private static Origin of(@Nullable CollectionCopy copy) {
+      return copy == null ? new Origin("", "") : new Origin(copy.generation().id(), Objects.toString(copy.uuid(), ""));
+    }
+
+    private Namespace nameIn(CopyState snapshots, Namespace before) {
+      if (uuid.isEmpty() || uuid.equals(of(snapshots.collections().get(before)).uuid)) {
+        return before;
+      }
+      return snapshots.collections().entrySet().stream()
+          .filter(it -> uuid.equals(of(it.getValue()).uuid))
+          .map(Map.Entry::getKey)
+          .findFirst()
+          .orElse(before);
     }
   }
 
@@ -73,18 +99,10 @@ public record VerifyRecord(Map<Namespace, Found> collections) {
     collections = Collections.unmodifiableMap(new TreeMap<>(collections));
   }
 
-  public static VerifyRecord of(Findings found) {
-    Map<RowId, BsonValue> rows = new LinkedHashMap<>();
-    found.differing().forEach((row, it) -> rows.put(row, it.id()));
-    return of(found, rows);
-  }
-
-  /** The record of a comparison whose differences were all repaired. */
-  public static VerifyRecord ofRepaired(Findings found) {
-    return of(found, Map.of());
-  }
-
-  private static VerifyRecord of(Findings found, Map<RowId, BsonValue> rows) {
+  /**
+   * @param rows those of the differing rows that need a person
+   */
+  public static VerifyRecord of(Findings found, Map<RowId, BsonValue> rows) {
     Map<Namespace, Found> all = new HashMap<>(ofRows(rows).collections);
     for (Namespace name : found.complete() ? found.compared() : Set.<Namespace>of()) {
       Optional<Found> its = Optional.ofNullable(all.get(name));
@@ -135,17 +153,34 @@ public record VerifyRecord(Map<Namespace, Found> collections) {
   }
 
   /**
-   * Drops what a new snapshot has made outdated. The noted rows stay until they are checked again,
-   * because a snapshot can keep rows that have no document.
+   * Follows renames, and drops what a new snapshot has made outdated. The noted rows stay until they
+   * are checked again, because a snapshot can keep rows that have no document.
    */
   public VerifyRecord after(CopyState snapshots) {
-    return changed((name, it) -> {
-      CollectionCopy copy = snapshots.collections().get(name);
-      Optional<String> now = Optional.of(copy == null ? "" : copy.generation().id());
-      return it.snapshot.isEmpty() || it.snapshot.equals(now)
-          ? new Found(it.noted, it.unnoted, it.missingValues, it.isWhole, now)
-          : new Found(it.noted, 0, Map.of(), it.isWhole, now);
+    Map<Namespace, Found> all = new HashMap<>();
+    collections.forEach((name, it) -> {
+      Namespace now = it.origin.map(origin -> origin.nameIn(snapshots, name)).orElse(name);
+      CollectionCopy copy = snapshots.collections().get(now);
+      Optional<Origin> origin = Optional.of(Origin.of(copy));
+      boolean hasSameRows =
+          it.origin.isEmpty()
+              || it.origin.get().snapshot().equals(origin.get().snapshot())
+              || (!now.equals(name) && copy != null && !copy.isPending());
+      all.put(
+          now,
+          hasSameRows
+              ? new Found(it.noted, it.unnoted, it.missingValues, it.isWhole, origin)
+              : new Found(it.noted, 0, Map.of(), it.isWhole, origin));
     });
+    all.values().removeIf(Found::isEmpty);
+    return new VerifyRecord(all);
+  }
+
+  /** Drops the findings of the collections that have left the pipeline. */
+  public VerifyRecord within(Predicate<Namespace> scope) {
+    Map<Namespace, Found> all = new HashMap<>(collections);
+    all.keySet().removeIf(scope.negate());
+    return new VerifyRecord(all);
   }
 
   /** Drops the missing values that the target counts itself, because that count stays current. */
@@ -161,7 +196,7 @@ public record VerifyRecord(Map<Namespace, Found> collections) {
             String field = MissingValues.shown(key);
             return covered.getOrDefault(field, 0L) >= found.getOrDefault(field, 1L);
           });
-      return new Found(it.noted, it.unnoted, left, it.isWhole, it.snapshot);
+      return new Found(it.noted, it.unnoted, left, it.isWhole, it.origin);
     });
   }
 
@@ -173,7 +208,7 @@ public record VerifyRecord(Map<Namespace, Found> collections) {
       MissingValues both = new MissingValues();
       both.addAll(name, byField);
       both.raiseTo(name, it.missingValues);
-      all.put(name, new Found(it.noted, it.unnoted, both.of(name), it.isWhole, it.snapshot));
+      all.put(name, new Found(it.noted, it.unnoted, both.of(name), it.isWhole, it.origin));
     });
     return new VerifyRecord(all);
   }
@@ -182,7 +217,7 @@ public record VerifyRecord(Map<Namespace, Found> collections) {
     return changed((name, it) -> {
       Map<String, BsonValue> left = new LinkedHashMap<>(it.noted);
       left.keySet().removeIf(key -> resolved.contains(new RowId(name, key)));
-      return new Found(left, it.unnoted, it.missingValues, it.isWhole, it.snapshot);
+      return new Found(left, it.unnoted, it.missingValues, it.isWhole, it.origin);
     });
   }
 

@@ -1,5 +1,6 @@
 package dev.millrace.verify.record;
 
+import org.bson.BsonValue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.model.CollectionCopy;
@@ -26,7 +27,13 @@ class VerifyRecordTest {
   private static final Namespace USERS = new Namespace("shop", "users");
 
   private static VerifyRecord comparison(Namespace name, int rows, Map<String, Long> missing) {
-    return VerifyRecord.of(findings(name, rows, missing, true));
+    return recordOf(findings(name, rows, missing, true));
+  }
+
+  private static VerifyRecord recordOf(Findings found) {
+    Map<RowId, BsonValue> rows = new LinkedHashMap<>();
+    found.differing().forEach((row, it) -> rows.put(row, it.id()));
+    return VerifyRecord.of(found, rows);
   }
 
   private static Findings findings(
@@ -52,7 +59,7 @@ class VerifyRecordTest {
 
     assertThat(both.then(comparison(USERS, 0, Map.of())).differingRows())
         .isEqualTo(Map.of(ORDERS, 2L));
-    assertThat(both.then(VerifyRecord.of(findings(USERS, 1, Map.of(), false)))).isEqualTo(both);
+    assertThat(both.then(recordOf(findings(USERS, 1, Map.of(), false)))).isEqualTo(both);
     assertThat(
             both.then(VerifyRecord.ofRows(Map.of(new RowId(ORDERS, "9"), new BsonInt32(9))))
                 .differingRows())
@@ -95,7 +102,7 @@ class VerifyRecordTest {
         """
         {"format": {"$numberInt": "1"}, "collections": [{"name": "shop.orders", "whole": true, \
         "noted": [["0", {"$numberInt": "0"}]], "missing_values": [["$date", {"$numberLong": "2"}]], \
-        "snapshot": "first"}]}\
+        "snapshot": "first", "uuid": ""}]}\
         """;
 
     assertThat(VerifyRecordJson.read(stored))

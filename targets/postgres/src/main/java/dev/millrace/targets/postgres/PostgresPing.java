@@ -1,5 +1,6 @@
 package dev.millrace.targets.postgres;
 
+import dev.millrace.targets.postgres.connection.PostgresFailures;
 import dev.millrace.model.Probe;
 import dev.millrace.targets.postgres.connection.PostgresUrl;
 import java.sql.Connection;
@@ -40,8 +41,9 @@ final class PostgresPing implements Probe {
       }
       return true;
     } catch (SQLException e) {
-      // The result is false. The pipeline's own status reports the cause.
-      return false;
+      // A server that has no further connection for the probe still serves those of the pipeline.
+      // The pipeline's own status reports the cause of any other error.
+      return PostgresFailures.TOO_MANY_CONNECTIONS.equals(e.getSQLState());
     }
   }
 

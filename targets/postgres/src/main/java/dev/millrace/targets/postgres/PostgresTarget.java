@@ -103,6 +103,11 @@ public record PostgresTarget(
   }
 
   @Override
+  public boolean limitsConnections() {
+    return true;
+  }
+
+  @Override
   public Probe probe() {
     return new PostgresPing(this, Probe.TIMEOUT_MILLIS / 1_000);
   }

@@ -27,7 +27,7 @@ import org.postgresql.util.ServerErrorMessage;
 public final class PostgresFailures {
   public static final String LOCK_NOT_AVAILABLE = "55P03";
   public static final String TRANSACTION_TIMEOUT = "25P04";
-  static final String TOO_MANY_CONNECTIONS = "53300";
+  public static final String TOO_MANY_CONNECTIONS = "53300";
   static final String INTERNAL_ERROR = "XX000";
 
   /** The server also reports this for a full lock table. */
