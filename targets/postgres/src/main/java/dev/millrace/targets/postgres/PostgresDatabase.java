@@ -44,8 +44,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A process that freezes in a transaction keeps the lock on its pipeline's row in {@code
  * millrace_state}, and its connection may stay open forever. So the server ends a session of
- * Millrace that is idle in a transaction for ten seconds. Also, a start ends the {@link
- * StalledSessions} that block it.
+ * Millrace that is idle in a transaction for ten seconds. Also, after a lock timeout, a connection
+ * ends the {@link StalledSessions} that block it.
  */
 final class PostgresDatabase implements SideDatabase {
   /**
@@ -103,7 +103,7 @@ final class PostgresDatabase implements SideDatabase {
     this.pipeline = pipeline;
     this.session = session;
     this.guard = new SilenceGuard(() -> this.session, name);
-    this.stalled = new StalledSessions(dialect, name);
+    this.stalled = new StalledSessions(dialect, dialect.schemas(), name);
     int sideConnections = config.snapshotConnections() - 1;
     this.readers = new Readers(url, pipeline, config.readAheadConnections(), sideConnections);
     this.sides =
@@ -186,7 +186,6 @@ final class PostgresDatabase implements SideDatabase {
     write(
         "creating the schema in",
         it -> {
-          stalled.watch(it, session);
           dialect.locks().lockSetup(it);
           locks.read(it);
           runsPipeline = true;
@@ -356,7 +355,7 @@ final class PostgresDatabase implements SideDatabase {
       }
     } catch (SQLException e) {
       if (PostgresFailures.state(e).equals(PostgresFailures.LOCK_NOT_AVAILABLE)) {
-        aboutStalledSessions(() -> stalled.watch(connection, session));
+        aboutStalledSessions(this::endBlockers);
       } else if (PostgresFailures.state(e).equals(PostgresFailures.OUT_OF_MEMORY)) {
         locks.exceeded();
       }
@@ -381,6 +380,14 @@ final class PostgresDatabase implements SideDatabase {
       }
     } catch (SQLException e) {
       throw failure(e, doing);
+    }
+  }
+
+  private void endBlockers() throws SQLException {
+    stalled.endWriters(connection);
+    // A running pipeline has passed the setup lock, so its timeout proves nothing about that lock.
+    if (!runsPipeline) {
+      stalled.endHolderOfSetupLock(connection);
     }
   }
 
@@ -480,7 +487,6 @@ final class PostgresDatabase implements SideDatabase {
     sides.close();
     readers.close();
     guard.close();
-    stalled.close();
     session.abort();
   }
 

@@ -9,10 +9,12 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Term;
+import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
 import dev.millrace.sql.EndlessDelivery;
 import dev.millrace.sql.Reading;
 import dev.millrace.sql.database.Queries;
+import dev.millrace.targets.postgres.connection.PostgresSession;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Repetition;
@@ -23,12 +25,14 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.jdbc.PgConnection;
 
 /** Rows, position and the copy's progress are one, whatever happens to the process. */
 @NeedsServers
@@ -119,7 +123,7 @@ class PostgresSinkCrashTest {
     try (Connection frozen = schema.connect();
         Statement statement = frozen.createStatement();
         Sink next = schema.config(EndlessDelivery.tables("NONE")).open(EndlessDelivery.PIPELINE)) {
-      statement.execute("SET application_name = 'millrace frozen'");
+      statement.execute("SET application_name = 'millrace %s'".formatted(EndlessDelivery.PIPELINE));
       frozen.setAutoCommit(false);
       assertThatThrownBy(() ->
               statement.execute("UPDATE millrace_state SET term = term; SAVEPOINT s; SELECT 1 / 0"))
@@ -155,6 +159,97 @@ class PostgresSinkCrashTest {
       assertThatThrownBy(() -> Queries.execute(frozen, "SELECT 1"))
           .isInstanceOf(SQLException.class);
     }
+  }
+
+  @Test
+  void endsAnotherPipelineThatHangsInItsStart() throws Exception {
+    // The lock would block the starts of all other tests in a shared database.
+    String database = Lab.freshName("starting");
+    Lab.postgres().createDatabase(database);
+    try (Connection frozen = DriverManager.getConnection(Lab.postgres().url(database));
+        Sink next =
+            target("postgres", Lab.postgres().port(), database).open(EndlessDelivery.PIPELINE)) {
+      stall(frozen, "billing", "SELECT pg_advisory_xact_lock(hashtext('millrace'))");
+
+      await().ignoreExceptions().untilAsserted(() -> next.fence(new Term(1), Optional.empty()));
+    }
+  }
+
+  @Test
+  void takesOverWithTheLastConnectionOfItsUser() throws Exception {
+    String user = Lab.freshName("limited");
+    schema.with(it -> {
+      Queries.execute(
+          it,
+          "CREATE ROLE %1$s LOGIN CONNECTION LIMIT 2; GRANT ALL ON SCHEMA %2$s TO %1$s"
+              .formatted(user, schema.name()));
+      return true;
+    });
+    PostgresTarget target = target(user, Lab.postgres().port(), "postgres");
+    try (Connection frozen = connect(target);
+        Sink next = target.open(EndlessDelivery.PIPELINE)) {
+      takeOver(next, frozen);
+    }
+  }
+
+  /** A pool of three has no session to spare. */
+  @ParameterizedTest
+  @ValueSource(ints = {3, 4})
+  void takesOverBehindAPoolerAndLeavesNoPreparedStatements(int poolSize) throws Exception {
+    try (PgBouncer pooler = PgBouncer.start("transaction", poolSize)) {
+      PostgresTarget target = target("postgres", pooler.port(), "postgres");
+      try (Connection verify = connect(target);
+          Connection frozen = connect(target);
+          Sink next = target.open(EndlessDelivery.PIPELINE)) {
+        stall(verify, EndlessDelivery.PIPELINE, "SELECT 1");
+        takeOver(next, frozen);
+        assertThat(Queries.any(verify, "SELECT 1")).isTrue();
+        verify.rollback();
+      }
+      assertThat(preparedStatements(target, poolSize)).isEmpty();
+    }
+  }
+
+  private void takeOver(Sink next, Connection frozen) throws SQLException {
+    next.fence(new Term(1), Optional.empty());
+    stall(
+        frozen,
+        EndlessDelivery.PIPELINE,
+        "UPDATE %s.millrace_state SET term = term".formatted(schema.name()));
+
+    await().ignoreExceptions().untilAsserted(() -> next.fence(new Term(2), Optional.empty()));
+
+    assertThat(lines("SELECT term FROM millrace_state")).containsExactly("2");
+  }
+
+  /** Keeps a transaction open in each session that it has read, so that the pool gives another. */
+  private static List<String> preparedStatements(PostgresTarget target, int sessions)
+      throws SQLException {
+    if (sessions == 0) {
+      return List.of();
+    }
+    try (Connection session = connect(target)) {
+      session.setAutoCommit(false);
+      List<String> found =
+          new ArrayList<>(Queries.texts(session, "SELECT statement FROM pg_prepared_statements"));
+      found.addAll(preparedStatements(target, sessions - 1));
+      return found;
+    }
+  }
+
+  private PostgresTarget target(String user, int port, String database) {
+    return new PostgresTarget(
+        new Secret("postgresql://%s@127.0.0.1:%d/%s".formatted(user, port, database)),
+        Optional.empty(),
+        schema.name(),
+        EndlessDelivery.tables("NONE"));
+  }
+
+  /** The test's own connections must prepare no statements either. */
+  private static Connection connect(PostgresTarget target) throws SQLException {
+    Connection connection = PostgresSession.connect(target.driverUrl(EndlessDelivery.PIPELINE));
+    connection.unwrap(PgConnection.class).setPrepareThreshold(0);
+    return connection;
   }
 
   /** Leaves the session idle in a transaction, under the application name of a pipeline. */

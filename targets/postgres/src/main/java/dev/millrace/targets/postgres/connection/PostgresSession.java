@@ -190,11 +190,6 @@ public final class PostgresSession {
     return pooled;
   }
 
-  /** Behind a pooler, it is that of the first transaction only. */
-  int processId() {
-    return processId;
-  }
-
   public Connection driver() {
     return driver;
   }
@@ -270,8 +265,17 @@ WHERE usename = session_user AND datname = current_database()
     }
   }
 
-  Connection connectBriefly() throws SQLException {
-    return connect(url, Map.of("connectTimeout", PROBE_SECONDS, "socketTimeout", PROBE_SECONDS));
+  /** The connection prepares no statements on the server, because a pooler would keep them. */
+  private Connection connectBriefly() throws SQLException {
+    return connect(
+        url,
+        Map.of(
+            "connectTimeout",
+            PROBE_SECONDS,
+            "socketTimeout",
+            PROBE_SECONDS,
+            "prepareThreshold",
+            0));
   }
 
   /** Cuts the connection at once. The server undoes what was not committed. */

@@ -1,28 +1,25 @@
 package dev.millrace.targets.postgres.connection;
 
-import dev.millrace.internal.log.LogContext;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.database.Queries;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Ends sessions of Millrace that block a connection while they wait for a client that is frozen or
  * lost. In the middle of {@code COPY}, a batch or an answer, no timeout of the server ends them.
  *
- * <p>{@code pg_blocking_pids} names the blockers of a session only while that session waits, so a
- * second connection must ask. It is open only while stalled sessions exist. Thread-safe.
+ * <p>It recognizes them by the locks that they hold. {@code pg_blocking_pids} would need a second
+ * connection during the wait, and the frozen process may occupy all that the server allows.
  */
-public final class StalledSessions implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(StalledSessions.class);
+public final class StalledSessions {
+  /** The key of the advisory lock that each start in a database takes. */
+  public static final String SETUP_LOCK = "hashtext('millrace')";
 
   /**
    * Selects the sessions in {@code pg_stat_activity} with this application name. Ignores the
@@ -49,91 +46,49 @@ WHERE usename = current_user AND datname = current_database() AND pid <> pg_back
 """
           .formatted(SAME_APPLICATION);
 
-  /**
-   * Selects the sessions for which a session waits, also through others. The parameters are whether
-   * a pooler hides its process id, and that id. Behind a pooler, each session of the pipeline
-   * counts.
-   */
-  private static final String BLOCKERS =
-"""
-WITH RECURSIVE blockers(id) AS (
-  SELECT unnest(pg_blocking_pids(pid)) FROM pg_stat_activity
-  WHERE wait_event_type = 'Lock' AND usename = current_user AND datname = current_database()
-    AND CASE WHEN ?::boolean THEN %s ELSE pid = ?::integer END
-  UNION SELECT unnest(pg_blocking_pids(id)) FROM blockers)
-SELECT id FROM blockers
-"""
-          .formatted(SAME_APPLICATION);
-
-  /** Well below the second for which a start waits for its locks. */
-  private static final Duration BETWEEN_LOOKS = Duration.ofMillis(200);
-
-  /**
-   * A stalled session that blocks nothing can stay for hours. The next timeout starts a new watch.
-   */
-  private static final long LOOKS = Duration.ofMinutes(1).dividedBy(BETWEEN_LOOKS);
-
   private final String stateTable;
+  private final List<String> schemas;
   private final String database;
-  private final AtomicBoolean isWatching = new AtomicBoolean();
-  private final CountDownLatch closed = new CountDownLatch(1);
 
-  public StalledSessions(Dialect dialect, String database) {
+  /**
+   * @param schemas those of the pipeline's tables and records
+   */
+  public StalledSessions(Dialect dialect, Collection<String> schemas, String database) {
     this.stateTable = dialect.quoted("millrace_state");
+    this.schemas = List.copyOf(schemas);
     this.database = database;
   }
 
   /**
-   * If any session is stalled, watches in the background whether it blocks this session, and then
-   * ends it. Does nothing if an administrator has revoked access to the system views.
-   *
-   * @param connection that of the session
+   * Ends the pipeline's stalled sessions that have written or locked rows in its schemas. A session
+   * that only reads, as {@code verify} does, has only locks of the mode {@code AccessShareLock},
+   * which block no write.
    */
-  public void watch(Connection connection, PostgresSession session) throws SQLException {
-    if (!mayLook(connection) || !exist(connection) || !isWatching.compareAndSet(false, true)) {
-      return;
-    }
-    try {
-      // Connect before the session asks for its locks, because a login can outlast that wait.
-      Connection other = session.connectBriefly();
-      Thread.ofVirtual()
-          .name("millrace-postgres-blockers")
-          .start(LogContext.inherited(() -> endBlockersOf(session, other)));
-    } catch (SQLException e) {
-      isWatching.set(false);
-      LOG.debug("connecting to watch stalled sessions", e);
-    }
-  }
-
-  private static boolean mayLook(Connection connection) throws SQLException {
-    return Queries.any(
+  public void endWriters(Connection connection) throws SQLException {
+    end(
         connection,
-        "SELECT 1 WHERE has_table_privilege('pg_locks', 'SELECT') AND has_table_privilege('pg_stat_activity', 'SELECT')");
+"""
+SELECT pid FROM pg_locks JOIN pg_stat_activity USING (pid)
+  JOIN pg_class c ON c.oid = relation JOIN pg_namespace n ON n.oid = relnamespace
+WHERE granted AND mode <> 'AccessShareLock' AND %s AND nspname IN (%s)
+"""
+            .formatted(
+                SAME_APPLICATION, String.join(", ", Collections.nCopies(schemas.size(), "?"))),
+        schemas.toArray(String[]::new));
   }
 
-  private boolean exist(Connection connection) throws SQLException {
-    return Queries.any(connection, "SELECT 1 " + STALLED, stateTable);
-  }
-
-  private void endBlockersOf(PostgresSession session, Connection other) {
-    try (other) {
-      for (long looks = 0; looks < LOOKS && exist(other); looks++) {
-        end(
-            other,
-            BLOCKERS,
-            Boolean.toString(session.isPooled()),
-            Integer.toString(session.processId()));
-        if (closed.await(BETWEEN_LOOKS.toMillis(), TimeUnit.MILLISECONDS)) {
-          return;
-        }
-      }
-    } catch (SQLException e) {
-      LOG.debug("looking for stalled sessions that block this one", e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } finally {
-      isWatching.set(false);
-    }
+  /**
+   * Ends the session that holds the {@link #SETUP_LOCK} if it is stalled, whatever its pipeline.
+   */
+  public void endHolderOfSetupLock(Connection connection) throws SQLException {
+    // pg_locks shows the two halves of a bigint key in classid and objid, with an objsubid of 1.
+    end(
+        connection,
+"""
+SELECT pid FROM pg_locks WHERE granted AND locktype = 'advisory' AND objsubid = 1
+  AND ((classid::bigint << 32) | objid::bigint) = %s
+"""
+            .formatted(SETUP_LOCK));
   }
 
   /**
@@ -162,10 +117,5 @@ SELECT id FROM blockers
                     row.getInt(1))
                 .log(StalledSessions.class),
         Stream.concat(Stream.of(stateTable), Stream.of(parameters)).toArray());
-  }
-
-  @Override
-  public void close() {
-    closed.countDown();
   }
 }

@@ -3,6 +3,7 @@ package dev.millrace.targets.postgres.dialect;
 import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.database.SqlLocks;
 import dev.millrace.sql.database.StatementQueue;
+import dev.millrace.targets.postgres.connection.StalledSessions;
 import dev.millrace.targets.postgres.transaction.PipelinedStatements;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -32,7 +33,8 @@ final class PostgresLocks implements SqlLocks {
   @Override
   public void lockSetup(Connection connection) throws SQLException {
     Queries.execute(connection, shortTimeoutSql());
-    Queries.execute(connection, "SELECT pg_advisory_xact_lock(hashtext('millrace'))");
+    Queries.execute(
+        connection, "SELECT pg_advisory_xact_lock(%s)".formatted(StalledSessions.SETUP_LOCK));
   }
 
   @Override
