@@ -71,7 +71,7 @@ public final class Main implements Runnable {
     }
     int code = execute(Console.system(), args);
     System.out.flush();
-    CachedClasses.update();
+    CachedClasses.updateAtExit();
     System.exit(code);
   }
 

@@ -74,6 +74,19 @@ public final class CachedClasses {
   }
 
   /**
+   * Lets {@link System#exit} run {@link #update}. The JVM keeps the exit code of the first request
+   * to exit, so a signal during the writing neither changes that code nor cuts the writing short.
+   */
+  public static void updateAtExit() {
+    try {
+      Runtime.getRuntime()
+          .addShutdownHook(new Thread(CachedClasses::update, "millrace-class-archive"));
+    } catch (IllegalStateException shuttingDown) {
+      // A signal came first. StopDeadline then decides whether there is time for the archive.
+    }
+  }
+
+  /**
    * Call it when the process has done all its work, because writing suspends every thread for about
    * a second. Further calls only wait for the first one.
    */

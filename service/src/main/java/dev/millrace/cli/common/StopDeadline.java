@@ -30,8 +30,8 @@ public final class StopDeadline {
    */
   public void confirmStopped() {
     hasStopped = true;
-    // After a signal, main may not get that far. But the cache must not make the process miss its
-    // deadline.
+    // After a signal, main no longer asks for the archive. The cache must not make the process miss
+    // its deadline.
     if (halfTimeNanos - System.nanoTime() > 0) {
       CachedClasses.update();
     }
