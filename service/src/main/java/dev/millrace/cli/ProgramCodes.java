@@ -54,7 +54,7 @@ public final class ProgramCodes implements CodeSection {
         new Code(
             "MR-RUNNING",
             Reaction.REFUSES,
-            "The pipeline, or the member of the cluster, is running. Or the pipeline was started while a command that needs it stopped was asking or working.",
+            "The pipeline, or the member of the cluster, is running, but the command requires that it is stopped. This also happens if the pipeline starts after the command has begun, for example while the command waits for your confirmation.",
             "Stop the pipeline with `millrace stop`, or end the process of the member. Then run the command again."),
         new Code(
             "MR-JAVA",

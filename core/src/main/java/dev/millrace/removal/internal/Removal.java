@@ -265,7 +265,7 @@ public final class Removal {
     if (fenced.deletesDeadLetters() && fenced.countDeadLetters() > listed.deadLetters()) {
       throw Failure.fatal(
           "MR-RUNNING",
-          "nothing was deleted, because an instance that does not answer has stored dead letters since they were listed. It can write no more. Run this command again");
+          "nothing was deleted, because an instance that does not answer has stored dead letters since they were listed. Run this command again");
     }
     fenced.delete(term, isInTarget, keepsStop);
   }
