@@ -14,7 +14,8 @@ import java.util.Optional;
  * @param moreCollections the number of further collections with such rows
  * @param rows examples of such rows
  * @param moreRows the number of further such rows
- * @param outdated whether these rows were repaired since, or a later comparison has found differences
+ * @param outdated whether these rows were repaired since, or a later comparison has found
+ *     differences
  */
 public record VerificationInfo(
     String state,
@@ -24,7 +25,8 @@ public record VerificationInfo(
     List<Collection> collections,
     long moreCollections,
     List<Row> rows,
-    long moreRows, boolean outdated) {
+    long moreRows,
+    boolean outdated) {
 
   /** The number of a collection's rows that differ in each way. */
   public record Collection(String name, long missing, long different, long extra) {}

@@ -1,12 +1,12 @@
 package dev.millrace.health;
 
-import java.util.Optional;
 import dev.millrace.health.RecordReader.Reading;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.verify.RowId;
 import dev.millrace.verify.record.VerifyRecord;
 import java.util.Map;
+import java.util.Optional;
 import org.bson.BsonValue;
 
 /**
@@ -58,7 +58,11 @@ final class KeptFindings {
     findings =
         records
             .checkpoint()
-            .map(it -> newest.after(it.copy()).within(reading.scope()).withoutCounted(records.missingValues()))
+            .map(it ->
+                newest
+                    .after(it.copy())
+                    .within(reading.scope())
+                    .withoutCounted(records.missingValues()))
             .orElse(VerifyRecord.NONE);
     return findings;
   }

@@ -1,11 +1,11 @@
 package dev.millrace.health;
 
 import dev.millrace.model.Namespace;
-import java.util.function.Predicate;
 import dev.millrace.verify.RowId;
 import dev.millrace.verify.record.VerifyRecord;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.bson.BsonValue;
 
 /**
@@ -18,7 +18,12 @@ public interface RecordReader {
    * @param isEmpty whether the checkpoint store does not know the pipeline
    * @param scope the collections that the pipeline replicates
    */
-  record Reading(StoredRecords records, VerifyRecord verified, boolean canKeepVerified, boolean isEmpty, Predicate<Namespace> scope) {}
+  record Reading(
+      StoredRecords records,
+      VerifyRecord verified,
+      boolean canKeepVerified,
+      boolean isEmpty,
+      Predicate<Namespace> scope) {}
 
   /**
    * @param isRunning whether the pipeline runs. It then counts its dead letters itself

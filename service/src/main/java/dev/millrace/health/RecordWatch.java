@@ -189,7 +189,9 @@ public final class RecordWatch {
 
   private void review(Moment began) {
     RecordReader.Reading reading = reader.read(began.isRunning());
-    if (reading.isEmpty() && !began.isRunning() && !(began.state() instanceof PipelineState.Starting)) {
+    if (reading.isEmpty()
+        && !began.isRunning()
+        && !(began.state() instanceof PipelineState.Starting)) {
       // An operator may be restoring the target. A removal leaves the stop in the store.
       return;
     }

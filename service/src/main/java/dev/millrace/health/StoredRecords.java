@@ -1,6 +1,5 @@
 package dev.millrace.health;
 
-import java.util.Set;
 import dev.millrace.engine.CopyView;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -26,9 +26,11 @@ public record StoredRecords(
     Optional<Checkpoint> checkpoint,
     OptionalLong deadLetters,
     Map<Namespace, Map<String, Long>> missingValues,
-    boolean isCountedBySink, Set<Namespace> suspended) {
+    boolean isCountedBySink,
+    Set<Namespace> suspended) {
 
-  private static final String SUSPENDED = "Its table rejected changes before the stop. The next start shows why.";
+  private static final String SUSPENDED =
+      "Its table rejected changes before the stop. The next start shows why.";
 
   /** Whether a later start can find out which values the collection's columns lack. */
   boolean canCount(Namespace collection) {

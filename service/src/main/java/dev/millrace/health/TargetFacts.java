@@ -32,7 +32,12 @@ public record TargetFacts(Supervisor pipeline, Optional<RecordWatch> watch) {
   private Optional<StoredRecords> afterLastRun() {
     return watch
         .flatMap(RecordWatch::known)
-        .filter(it -> pipeline.lastRun().filter(last -> it.began().runs() < last.number() + (it.began().isRunning() ? 1 : 0)).isEmpty())
+        .filter(it ->
+            pipeline
+                .lastRun()
+                .filter(
+                    last -> it.began().runs() < last.number() + (it.began().isRunning() ? 1 : 0))
+                .isEmpty())
         .map(RecordWatch.Known::records);
   }
 

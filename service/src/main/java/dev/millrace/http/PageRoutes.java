@@ -45,7 +45,11 @@ final class PageRoutes implements AutoCloseable {
   }
 
   private void verification(Context context, PipelineHandle pipeline) {
-    Json.answer(context, verifications.status(pipeline.config()).as(Disclosure.of(context), !pipeline.verified().differingRows().isEmpty()));
+    Json.answer(
+        context,
+        verifications
+            .status(pipeline.config())
+            .as(Disclosure.of(context), !pipeline.verified().differingRows().isEmpty()));
   }
 
   private void chartData(Context context, PipelineHandle pipeline) {

@@ -52,7 +52,8 @@ public interface Verifications {
           full.rows().stream()
               .map(it -> new Row(it.collection(), it.id().flatMap(shown::ofDocument), it.how()))
               .toList(),
-          full.moreRows(), verdictHasRows ? full.equal() : isInVerdict);
+          full.moreRows(),
+          verdictHasRows ? full.equal() : isInVerdict);
     }
   }
 

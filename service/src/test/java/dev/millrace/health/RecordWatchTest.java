@@ -54,7 +54,15 @@ class RecordWatchTest {
           new Checkpoint(Position.of("8200000001000000012B0229296E04"), new Term(1), "", "", "");
       return new Reading(
           new StoredRecords(
-              Optional.of(checkpoint), OptionalLong.empty(), Map.of(ORDERS, missing), false, Set.of()), stored, true, false, any -> true);
+              Optional.of(checkpoint),
+              OptionalLong.empty(),
+              Map.of(ORDERS, missing),
+              false,
+              Set.of()),
+          stored,
+          true,
+          false,
+          any -> true);
     }
 
     @Override

@@ -73,7 +73,8 @@ class DisclosureTest {
             List<VerificationInfo.Row> rows =
                 List.of(new VerificationInfo.Row("shop.users", Optional.of(SECRET), "extra"));
             return new Verifications.Status(
-                new VerificationInfo("done", SECRET, 1, false, List.of(), 0, rows, 0, false), "1 row");
+                new VerificationInfo("done", SECRET, 1, false, List.of(), 0, rows, 0, false),
+                "1 row");
           }
         };
     ControlOptions options =

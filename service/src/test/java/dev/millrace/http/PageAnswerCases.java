@@ -1,12 +1,12 @@
 package dev.millrace.http;
 
-import dev.millrace.verify.record.VerifyRecord;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.millrace.api.VerificationInfo;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.model.Failure;
+import dev.millrace.verify.record.VerifyRecord;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -103,7 +103,8 @@ abstract class PageAnswerCases extends PageFixture {
             List.of(new VerificationInfo.Collection("shop.orders", 2, 1, 0)),
             0,
             List.of(new VerificationInfo.Row("shop.orders", Optional.of(EVIL), "missing")),
-            2, false);
+            2,
+            false);
     shop.verifyFindsARow();
     openWithToken();
     press("Verify");
@@ -130,7 +131,8 @@ abstract class PageAnswerCases extends PageFixture {
 
   @Test
   void aGreenResultOfVerifyGoesWhenALaterComparisonFindsARow() {
-    verifications.result = new VerificationInfo("done", "no difference", 0, true, List.of(), 0, List.of(), 0, false);
+    verifications.result =
+        new VerificationInfo("done", "no difference", 0, true, List.of(), 0, List.of(), 0, false);
     openWithToken();
     press("Verify");
     sees("no difference");

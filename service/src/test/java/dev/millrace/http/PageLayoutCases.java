@@ -132,7 +132,9 @@ abstract class PageLayoutCases extends PageFixture {
             false,
             List.of(new VerificationInfo.Collection("shop.orders", 0, 1, 0)),
             0,
-            List.of(new VerificationInfo.Row("shop.orders", Optional.of("7".repeat(100)), "extra")), 0, false);
+            List.of(new VerificationInfo.Row("shop.orders", Optional.of("7".repeat(100)), "extra")),
+            0,
+            false);
     shop.verifyFindsARow();
     verifications.start(shop.config());
     openWithToken();

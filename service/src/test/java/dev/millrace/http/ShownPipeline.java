@@ -1,8 +1,5 @@
 package dev.millrace.http;
 
-import org.bson.BsonInt32;
-import dev.millrace.verify.RowId;
-import dev.millrace.verify.record.VerifyRecord;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.deadletters.DeadLetter;
 import dev.millrace.deadletters.DeadLetterFilter;
@@ -21,7 +18,9 @@ import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.source.internal.views.ViewState;
+import dev.millrace.verify.RowId;
 import dev.millrace.verify.audit.AuditView;
+import dev.millrace.verify.record.VerifyRecord;
 import java.lang.reflect.Field;
 import java.time.Instant;
 import java.util.List;
@@ -30,6 +29,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
+import org.bson.BsonInt32;
 
 /** A pipeline whose state a test sets, for the web page to show. */
 final class ShownPipeline implements PipelineHandle {
@@ -146,7 +146,9 @@ final class ShownPipeline implements PipelineHandle {
   }
 
   void verifyFindsARow() {
-    verified = VerifyRecord.ofRows(Map.of(new RowId(new Namespace("shop", "orders"), "7"), new BsonInt32(7)));
+    verified =
+        VerifyRecord.ofRows(
+            Map.of(new RowId(new Namespace("shop", "orders"), "7"), new BsonInt32(7)));
   }
 
   @Override

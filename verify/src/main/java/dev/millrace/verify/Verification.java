@@ -187,11 +187,14 @@ public final class Verification implements AutoCloseable {
   /** The rows whose difference the pipeline's settings do not explain. */
   public Map<RowId, BsonValue> unexpected(Findings found) {
     Map<RowId, BsonValue> rows = new LinkedHashMap<>();
-    found.differing().forEach((row, it) -> {
-      if (!expectsDifferences() || (!checkpoint.position().isOfScan() && it.how() != Difference.MISSING)) {
-        rows.put(row, it.id());
-      }
-    });
+    found
+        .differing()
+        .forEach((row, it) -> {
+          if (!expectsDifferences()
+              || (!checkpoint.position().isOfScan() && it.how() != Difference.MISSING)) {
+            rows.put(row, it.id());
+          }
+        });
     return rows;
   }
 

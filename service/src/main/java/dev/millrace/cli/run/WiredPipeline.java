@@ -1,6 +1,5 @@
 package dev.millrace.cli.run;
 
-import java.util.concurrent.CompletableFuture;
 import dev.millrace.cli.verify.SupervisedAudit;
 import dev.millrace.config.LoginFiles.Server;
 import dev.millrace.config.PipelineConfig;
@@ -28,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -101,11 +101,16 @@ final class WiredPipeline implements LoginRotation.Rotated {
   private void readBeforeStart(RecordWatch watch) {
     CompletableFuture<Void> shown = watch.readForStart();
     if (config.target().limitsConnections()) {
-      shown.copy().completeOnTimeout(null, READING_BEFORE_START.toMillis(), TimeUnit.MILLISECONDS).join();
+      shown
+          .copy()
+          .completeOnTimeout(null, READING_BEFORE_START.toMillis(), TimeUnit.MILLISECONDS)
+          .join();
     }
   }
 
-  /** Takes over the findings that the predecessor could not store, if they are of the same target. */
+  /**
+   * Takes over the findings that the predecessor could not store, if they are of the same target.
+   */
   void continueAfter(WiredPipeline predecessor) {
     if (predecessor.config.target().equals(config.target())) {
       records.ifPresent(it -> predecessor.records.ifPresent(it::continueAfter));
@@ -141,7 +146,7 @@ final class WiredPipeline implements LoginRotation.Rotated {
     records.ifPresent(it -> supervisor.beforeStarts(() -> readBeforeStart(it)));
     supervisor.start();
     audit.ifPresent(Audit::start);
-    
+
     rotation.start();
   }
 

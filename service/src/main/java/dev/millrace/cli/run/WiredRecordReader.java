@@ -1,13 +1,9 @@
 package dev.millrace.cli.run;
 
-import dev.millrace.checkpoint.internal.stop.StoredStop;
-import org.jspecify.annotations.Nullable;
-import dev.millrace.model.CollectionCopy;
-import java.util.stream.Collectors;
-import java.util.function.Predicate;
 import dev.millrace.checkpoint.AuditStore;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
+import dev.millrace.checkpoint.internal.stop.StoredStop;
 import dev.millrace.cli.verify.Comparison;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.deadletters.DeadLetterFilter;
@@ -15,6 +11,7 @@ import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.health.RecordReader;
 import dev.millrace.health.StoredRecords;
 import dev.millrace.model.Checkpoint;
+import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.internal.ScanLimiter;
@@ -30,8 +27,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.bson.BsonValue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a pipeline's records, with one connection at a time.
@@ -60,7 +60,12 @@ record WiredRecordReader(
     }
     Optional<Checkpoint> checkpoint = stored.flatMap(Stored::checkpoint);
     Predicate<Namespace> scope =
-        config.get().source().scope(Set.of()).edited(checkpoint.map(Checkpoint::copy).orElse(CopyState.NONE).edits())::includes;
+        config
+                .get()
+                .source()
+                .scope(Set.of())
+                .edited(checkpoint.map(Checkpoint::copy).orElse(CopyState.NONE).edits())
+            ::includes;
     OptionalLong deadLetters = isRunning || stored.isEmpty() ? OptionalLong.empty() : deadLetters();
     boolean isStopped = stored.flatMap(StoredStop::in).isPresent();
     return new Reading(
@@ -82,7 +87,10 @@ record WiredRecordReader(
   }
 
   private StoredRecords records(
-      Checkpoint checkpoint, OptionalLong deadLetters, Predicate<Namespace> scope, boolean isStopped) {
+      Checkpoint checkpoint,
+      OptionalLong deadLetters,
+      Predicate<Namespace> scope,
+      boolean isStopped) {
     Map<Namespace, CollectionCopy> snapshots = checkpoint.copy().collections();
     try (TableView tables = wiring.tablesIfAny(config.get()).orElse(null)) {
       if (tables == null) {

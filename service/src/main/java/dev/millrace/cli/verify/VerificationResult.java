@@ -92,7 +92,8 @@ final class VerificationResult {
             listed,
             collections.size() - listed.size(),
             rows,
-            found.differing().size() - rows.size(), false),
+            found.differing().size() - rows.size(),
+            false),
         sentence(counts()) + (results.isEmpty() ? "" : " The details require the token."));
   }
 

@@ -337,7 +337,10 @@ public final class VerifyCommand implements Callable<Integer> {
         report.repaired(verification.ofDocuments(inquiry.parts(), choice(one))::again);
       }
       // The instance checks these rows again, and so notices those that were repaired.
-      tellInstance(config, one, VerifyRecord.ofRows(verification.expectsDifferences() ? Map.of() : report.toRepair()));
+      tellInstance(
+          config,
+          one,
+          VerifyRecord.ofRows(verification.expectsDifferences() ? Map.of() : report.toRepair()));
       return report;
     }
   }

@@ -1,12 +1,12 @@
 package dev.millrace.cli.run;
 
-import com.mongodb.MongoNamespace;
 import static dev.millrace.api.HealthInfo.BEHIND;
 import static dev.millrace.api.HealthInfo.NEEDS_YOU;
 import static dev.millrace.api.HealthInfo.WELL;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.mongodb.MongoNamespace;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Updates;
@@ -341,7 +341,8 @@ class VerdictTest {
     assertThat(health().advice()).contains("`millrace start`").doesNotContain("`millrace stop`");
 
     restartProcess();
-    awaitWithoutWell(NEEDS_YOU, trouble.words);
+    awaitWithoutWell(NEEDS_YOU, "stopped on request");
+    assertIs(health(), NEEDS_YOU, trouble.words);
 
     post("start");
     awaitWithoutWell(NEEDS_YOU, trouble.words);
@@ -403,7 +404,7 @@ class VerdictTest {
     post("stop");
     PipelineInfo stopped = info();
     restartProcess();
-    awaitVerdict(NEEDS_YOU, "rejected");
+    awaitVerdict(NEEDS_YOU, "stopped on request");
 
     for (PipelineInfo each : List.of(stopped, info())) {
       assertThat(each.deadLetters()).contains(1L);
@@ -428,7 +429,9 @@ class VerdictTest {
     Trouble.MISSING_VALUE.cause.accept(this);
     awaitVerdict(NEEDS_YOU, Trouble.MISSING_VALUE.words);
     program.orElseThrow().close();
-    await().until(() -> query("SELECT pid FROM pg_stat_activity WHERE usename = current_database()").isEmpty());
+    await()
+        .until(() ->
+            query("SELECT pid FROM pg_stat_activity WHERE usename = current_database()").isEmpty());
     restartProcess();
     awaitRunning();
     assertIs(health(), NEEDS_YOU, Trouble.MISSING_VALUE.words);
@@ -445,7 +448,8 @@ class VerdictTest {
   @Test
   void aFindingEndsWhenItsCollectionLeavesThePipeline() throws IOException {
     begin("", "");
-    execute("INSERT INTO orders (id, document, version) SELECT n, '{}', version FROM generate_series(100, 500) n, orders WHERE id = '1'");
+    execute(
+        "INSERT INTO orders (id, document, version) SELECT n, '{}', version FROM generate_series(100, 500) n, orders WHERE id = '1'");
     assertThat(run("verify").code()).isOne();
     assertIs(health(), NEEDS_YOU, "401 rows");
 

@@ -1,8 +1,5 @@
 package dev.millrace.verify.record;
 
-import org.jspecify.annotations.Nullable;
-import java.util.function.Predicate;
-import java.util.Objects;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
@@ -13,12 +10,15 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What {@code verify} has found wrong, by collection. A finding is dropped only on evidence: a
@@ -80,7 +80,9 @@ public record VerifyRecord(Map<Namespace, Found> collections) {
    */
   public record Origin(String snapshot, String uuid) {
     private static Origin of(@Nullable CollectionCopy copy) {
-      return copy == null ? new Origin("", "") : new Origin(copy.generation().id(), Objects.toString(copy.uuid(), ""));
+      return copy == null
+          ? new Origin("", "")
+          : new Origin(copy.generation().id(), Objects.toString(copy.uuid(), ""));
     }
 
     private Namespace nameIn(CopyState snapshots, Namespace before) {
@@ -153,8 +155,8 @@ public record VerifyRecord(Map<Namespace, Found> collections) {
   }
 
   /**
-   * Follows renames, and drops what a new snapshot has made outdated. The noted rows stay until they
-   * are checked again, because a snapshot can keep rows that have no document.
+   * Follows renames, and drops what a new snapshot has made outdated. The noted rows stay until
+   * they are checked again, because a snapshot can keep rows that have no document.
    */
   public VerifyRecord after(CopyState snapshots) {
     Map<Namespace, Found> all = new HashMap<>();

@@ -53,7 +53,12 @@ public final class VerifyRecordJson {
     if (found.unnoted() > 0) {
       stored.append("unnoted", new BsonInt64(found.unnoted()));
     }
-    found.origin().ifPresent(it -> stored.append("snapshot", new BsonString(it.snapshot())).append("uuid", new BsonString(it.uuid())));
+    found
+        .origin()
+        .ifPresent(it ->
+            stored
+                .append("snapshot", new BsonString(it.snapshot()))
+                .append("uuid", new BsonString(it.uuid())));
     return stored;
   }
 
@@ -93,7 +98,10 @@ public final class VerifyRecordJson {
         stored.getNumber("unnoted", new BsonInt64(0)).longValue(),
         missing,
         stored.getBoolean("whole").getValue(),
-        Optional.ofNullable(stored.get("snapshot")).map(it -> new VerifyRecord.Origin(it.asString().getValue(), stored.getString("uuid").getValue())));
+        Optional.ofNullable(stored.get("snapshot"))
+            .map(it ->
+                new VerifyRecord.Origin(
+                    it.asString().getValue(), stored.getString("uuid").getValue())));
   }
 
   private static Map<String, BsonValue> pairs(BsonDocument stored, String list) {

@@ -1,6 +1,5 @@
 package dev.millrace.verify.record;
 
-import org.bson.BsonValue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.model.CollectionCopy;
@@ -20,6 +19,7 @@ import java.util.Set;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
+import org.bson.BsonValue;
 import org.junit.jupiter.api.Test;
 
 class VerifyRecordTest {

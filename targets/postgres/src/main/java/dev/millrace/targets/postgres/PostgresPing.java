@@ -1,7 +1,7 @@
 package dev.millrace.targets.postgres;
 
-import dev.millrace.targets.postgres.connection.PostgresFailures;
 import dev.millrace.model.Probe;
+import dev.millrace.targets.postgres.connection.PostgresFailures;
 import dev.millrace.targets.postgres.connection.PostgresUrl;
 import java.sql.Connection;
 import java.sql.DriverManager;
