@@ -31,7 +31,6 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.bson.BsonValue;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a pipeline's records, with one connection at a time.
@@ -99,7 +98,7 @@ record WiredRecordReader(
       return new StoredRecords(
           Optional.of(checkpoint),
           deadLetters,
-          tables.countMissingValuesQuickly(scope.and(it -> !isDropped(snapshots.get(it)))),
+          tables.countMissingValuesQuickly(scope.and(it -> !isDropped(it, checkpoint.copy()))),
           tables.sinkCountsOlderRows(),
           snapshots.entrySet().stream()
               .filter(it -> isStopped && it.getValue().isPending() && tables.isBehind(it.getKey()))
@@ -109,8 +108,9 @@ record WiredRecordReader(
   }
 
   /** The settings may keep its rows, but nothing could correct them. */
-  private static boolean isDropped(@Nullable CollectionCopy snapshot) {
-    return snapshot != null && snapshot.uuid() == null && !snapshot.isPending();
+  private static boolean isDropped(Namespace collection, CopyState snapshots) {
+    CollectionCopy its = snapshots.collections().get(collection);
+    return its == null ? snapshots.listed() : its.uuid() == null && !its.isPending();
   }
 
   @Override

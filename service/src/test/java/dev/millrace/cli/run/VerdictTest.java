@@ -458,6 +458,18 @@ class VerdictTest {
   }
 
   @Test
+  void theKeptRowsOfADroppedCollectionLackNothing() throws IOException {
+    begin("", "on_drop: keep,");
+    Trouble.MISSING_VALUE.cause.accept(this);
+    awaitVerdict(NEEDS_YOU, Trouble.MISSING_VALUE.words);
+    collection("orders").drop();
+    deliverAChange();
+
+    restartProcess();
+    awaitVerdict(WELL, "");
+  }
+
+  @Test
   void aTargetThatIsBeingRestoredIsNotTakenForARemoval() throws IOException {
     begin("", "");
     post("stop");
