@@ -129,7 +129,14 @@ class AuditTest {
     start("", sink, QUICK);
     awaitSummary("equal to the source");
     assertThat(number("SELECT count(n) FROM orders")).isEqualTo(DOCUMENTS);
-    assertThat(get("/metrics", "")).doesNotContain("millrace_missing_values{");
+    awaitNoMissingValueMetric();
+  }
+
+  /** The metric also has the target's own count, which follows a change within seconds. */
+  private void awaitNoMissingValueMetric() {
+    await()
+        .untilAsserted(
+            () -> assertThat(get("/metrics", "")).doesNotContain("millrace_missing_values{"));
   }
 
   @Test
@@ -161,7 +168,7 @@ class AuditTest {
     orders.deleteOne(Filters.eq("_id", 3));
 
     awaitSummary("equal to the source");
-    assertThat(get("/metrics", "")).doesNotContain("millrace_missing_values{");
+    awaitNoMissingValueMetric();
     assertThat(audit().path("documents").asLong()).as("documents read by a further pass").isZero();
   }
 
