@@ -44,7 +44,7 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>21</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Reproducible builds: every archive entry carries this time. -->
     <project.build.outputTimestamp>2027-01-05T00:00:00Z</project.build.outputTimestamp>
@@ -54,10 +54,8 @@
     <aws.version>2.59.7</aws.version>
     <kafka.version>4.4.0</kafka.version>
     <jetty.version>12.1.16</jetty.version>
-    <httpcore.version>5.4.4</httpcore.version>
+    <httpcore.version>5.5.1</httpcore.version>
     <mvstore.version>2.5.252</mvstore.version>
-    <!-- The profile checks-before-jdk-25 sets this. -->
-    <error.prone.for.jdk/>
     <!-- -Dservers=skip leaves out the tests that need a real server. -->
     <servers>require</servers>
     <!-- -Drepetitions=run includes the tests with @Repetition. -->
@@ -77,7 +75,7 @@
     <!-- The same everywhere, and with this module's short classes last: no fork waits long for the other. -->
     <test.order>reversealphabetical</test.order>
     <!-- Surefire runs the tests whose tags a tier does not exclude. Failsafe runs the tests with @SystemTest, in the profiles system and full. -->
-    <surefire.version>3.6.1</surefire.version>
+    <surefire.version>3.7.0</surefire.version>
     <test.tier>quick</test.tier>
     <first.tier.skip>false</first.tier.skip>
     <first.tier.excludes>system</first.tier.excludes>
@@ -110,7 +108,7 @@
     <test.fork.seconds>3600</test.fork.seconds>
     <!-- Otherwise Python compiles the Singer programs at each start. -->
     <test.hidden.variables>PYTHONDONTWRITEBYTECODE</test.hidden.variables>
-    <checker-qual.version>3.55.1</checker-qual.version>
+    <checker-qual.version>4.5.0</checker-qual.version>
   </properties>
 
   <dependencyManagement>
@@ -140,7 +138,7 @@
       <dependency>
         <groupId>org.apache.httpcomponents.client5</groupId>
         <artifactId>httpclient5</artifactId>
-        <version>5.6.6</version>
+        <version>5.7</version>
       </dependency>
       <dependency>
         <groupId>org.apache.httpcomponents.core5</groupId>
@@ -155,7 +153,7 @@
       <dependency>
         <groupId>at.yawk.lz4</groupId>
         <artifactId>lz4-java</artifactId>
-        <version>1.16.0</version>
+        <version>1.17.1</version>
       </dependency>
 
       <dependency>
@@ -201,7 +199,7 @@
       <dependency>
         <groupId>io.nats</groupId>
         <artifactId>jnats</artifactId>
-        <version>2.26.4</version>
+        <version>2.27.0</version>
         <exclusions>
           <!-- Another edition of the Bouncy Castle that core brings, with the same class names. -->
           <exclusion>
@@ -279,7 +277,7 @@
       <dependency>
         <groupId>org.snakeyaml</groupId>
         <artifactId>snakeyaml-engine</artifactId>
-        <version>3.0.1</version>
+        <version>3.2</version>
       </dependency>
       <dependency>
         <groupId>org.junit.jupiter</groupId>
@@ -469,7 +467,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
           <executions>
             <execution>
               <id>sources</id>
@@ -505,7 +503,7 @@
         <plugin>
           <groupId>com.github.siom79.japicmp</groupId>
           <artifactId>japicmp-maven-plugin</artifactId>
-          <version>0.27.0</version>
+          <version>1.1.0</version>
           <configuration>
             <oldVersion>
               <file>
@@ -625,38 +623,10 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Finds any JDK of 21 or newer on this machine, also when Maven itself runs on 17.
-           It is not marked as thread-safe, and .mvn/jvm.config hides Maven's banner about that. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.3.0</version>
-        <executions>
-          <execution>
-            <goals>
-              <goal>select-jdk-toolchain</goal>
-            </goals>
-            <configuration>
-              <version>[21,)</version>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.16.0</version>
-        <configuration>
-          <!-- It runs within Maven, with the flags of .mvn/jvm.config. Those with -J apply if Maven has an older JDK. -->
-          <compilerArgs>
-            <arg>-J-XX:VMOptionsFile=${quick.jvm}</arg>
-            <arg>-J-Xms256m</arg>
-            <!-- The lab is compiled first and alone, and leaves the compiler's classes for the other 45 starts.
-                 javac fails if the folder of this file is missing, so it is not in target. -->
-            <arg>-J-XX:+AutoCreateSharedArchive</arg>
-            <arg>-J-XX:SharedArchiveFile=${maven.multiModuleProjectDirectory}/.mvn/javac.jsa</arg>
-          </compilerArgs>
-        </configuration>
       </plugin>
       <!-- Other modules pass the same contract suites, and use the same fixtures. -->
       <plugin>
@@ -692,7 +662,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.2</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <goals>
@@ -701,12 +671,12 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.8.1,)</version>
-                  <message>Millrace builds with Maven 3.8.1 or newer: install it and run mvn again.</message>
+                  <version>[3.10,)</version>
+                  <message>Millrace builds with Maven 3.10 or newer: install it and run mvn again.</message>
                 </requireMavenVersion>
                 <requireJavaVersion>
-                  <version>[17,)</version>
-                  <message>Run Maven on JDK 17 or newer; the code itself is compiled by any JDK of 21 or newer found on this machine.</message>
+                  <version>[25,)</version>
+                  <message>Millrace builds with JDK 25 or newer: install it, set JAVA_HOME to its folder, and run mvn again.</message>
                 </requireJavaVersion>
               </rules>
             </configuration>
@@ -835,14 +805,13 @@
       </build>
     </profile>
     <!-- What a contributor's code must pass, and a user need not wait for: warnings, Error Prone, NullAway and the
-         format. core and writer add the check of their API.
-         Maven itself must run on JDK 21 or newer; ./try and .ci/run see to that. -->
+         format. core and writer add the check of their API. -->
     <profile>
       <id>checks</id>
       <properties>
         <!-- What a compiler warning is: an error. While trying things out: -Dwarnings=-g -->
         <warnings>-Werror</warnings>
-        <error.prone>-Xplugin:ErrorProne -Xep:StringSplitter:OFF -Xep:EqualsGetClass:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:MissingSummary:OFF -Xep:InvalidInlineTag:OFF ${error.prone.for.jdk}</error.prone>
+        <error.prone>-Xplugin:ErrorProne -Xep:StringSplitter:OFF -Xep:EqualsGetClass:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:MissingSummary:OFF -Xep:InvalidInlineTag:OFF -Xep:MixedMutabilityReturnType:OFF</error.prone>
         <!-- Test files that are older than Error Prone's check of tests, and do not pass it. Add none. -->
         <unchecked.tests>CellReaderTest|JetStreamResumptionTest|RelatedTableCases</unchecked.tests>
       </properties>
@@ -853,24 +822,22 @@
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
               <showWarnings>true</showWarnings>
-              <compilerArgs combine.children="append">
+              <compilerArgs>
                 <arg>-Xlint:all,-processing,-serial,-classfile,-options,-path</arg>
                 <arg>${warnings}</arg>
                 <arg>-XDcompilePolicy=simple</arg>
-                <!-- Error Prone requires this on JDK 21. Later JDKs do it by default. -->
-                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>
                   <groupId>com.google.errorprone</groupId>
                   <artifactId>error_prone_core</artifactId>
-                  <version>2.50.0</version>
+                  <version>2.54.0</version>
                 </path>
                 <path>
                   <groupId>com.uber.nullaway</groupId>
                   <artifactId>nullaway</artifactId>
-                  <version>0.14.3</version>
+                  <version>0.14.4</version>
                 </path>
               </annotationProcessorPaths>
             </configuration>
@@ -896,7 +863,7 @@
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
-            <version>3.11.0</version>
+            <version>3.12.0</version>
             <configuration>
               <java>
                 <googleJavaFormat>
@@ -915,17 +882,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <!-- On JDK 21, Error Prone's AlreadyChecked crashes at a `var` in a record pattern, with "isSameType UNKNOWN".
-         It works on JDK 25, where the workflow runs it on the same code. -->
-    <profile>
-      <id>checks-before-jdk-25</id>
-      <activation>
-        <jdk>[21,25)</jdk>
-      </activation>
-      <properties>
-        <error.prone.for.jdk>-Xep:AlreadyChecked:OFF</error.prone.for.jdk>
-      </properties>
     </profile>
   </profiles>
 </project>

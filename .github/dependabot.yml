@@ -13,16 +13,9 @@ updates:
     ignore:
       # package/set-version sets these.
       - dependency-name: "dev.millrace:*"
-      # These versions need Maven 3.9, and Millrace builds with Maven 3.8.
-      - dependency-name: org.apache.maven.plugins:maven-enforcer-plugin
-        versions: ["[3.8.0,)"]
-      - dependency-name: org.apache.maven.plugins:maven-source-plugin
-        versions: ["[3.5.0,)"]
-      - dependency-name: org.codehaus.mojo:license-maven-plugin
-        versions: ["[2.9.0,)"]
 
   - package-ecosystem: github-actions
-    directory: /
+    directories: ["/", "/.github/actions/tools"]
     schedule:
       interval: monthly
     groups:

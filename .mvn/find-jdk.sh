@@ -1,5 +1,5 @@
 # Sourced by the scripts of this project: find_jdk prints the home of a JDK that runs it, or fails with a sentence.
-least_jdk=21
+least_jdk=25
 
 # The feature number of the JDK in a folder: its release file tells without starting it.
 feature() {
@@ -45,6 +45,6 @@ find_jdk() {
     echo "$home"
     return
   fi
-  printf '%s\n' "MR-JAVA: no JDK $least_jdk or newer was found: install one (Debian: apt install openjdk-21-jdk-headless; others: https://adoptium.net), or set JAVA_HOME to its folder" >&2
+  printf '%s\n' "MR-JAVA: no JDK $least_jdk or newer was found: install one (Debian: apt install openjdk-25-jdk-headless; others: https://adoptium.net), or set JAVA_HOME to its folder" >&2
   return 1
 }

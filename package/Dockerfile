@@ -1,6 +1,6 @@
 # From a clone:                         docker build -f package/Dockerfile -t millrace .
 # From the archive of package/build:    docker build -f package/Dockerfile -t millrace package/target
-FROM maven:3.9-eclipse-temurin-25 AS build
+FROM maven:3.10-eclipse-temurin-25 AS build
 WORKDIR /source
 COPY . .
 RUN if [ -f pom.xml ]; then package/build --packages && cd package/target; fi \

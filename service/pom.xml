@@ -222,7 +222,7 @@
     <dependency>
       <groupId>com.deque.html.axe-core</groupId>
       <artifactId>selenium</artifactId>
-      <version>4.11.1</version>
+      <version>4.14.1</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -270,7 +270,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>license-maven-plugin</artifactId>
-        <version>2.7.0</version>
+        <version>2.11.1</version>
         <executions>
           <execution>
             <phase>prepare-package</phase>

@@ -20,21 +20,16 @@ jobs:
       matrix:
         # The first job and the parts together run every test but the repetitions, which the nightly job adds.
         include:
-          - {name: guards, java: "25", arguments: ""}
-          - {name: java-21, java: "21", arguments: verify}
-          - {name: rest-1, java: "25", arguments: rest 1/4}
-          - {name: rest-2, java: "25", arguments: rest 2/4}
-          - {name: rest-3, java: "25", arguments: rest 3/4}
-          - {name: rest-4, java: "25", arguments: rest 4/4}
+          - {name: guards, arguments: ""}
+          - {name: rest-1, arguments: rest 1/4}
+          - {name: rest-2, arguments: rest 2/4}
+          - {name: rest-3, arguments: rest 3/4}
+          - {name: rest-4, arguments: rest 4/4}
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: ${{ matrix.java }}
-          cache: maven
+      - uses: ./.github/actions/tools
       - run: bash .ci/run ${{ matrix.arguments }}
       - uses: actions/upload-artifact@v4
         if: failure()
@@ -53,11 +48,7 @@ jobs:
       CRATEDB_URL: http://127.0.0.1:4200
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: "25"
-          cache: maven
+      - uses: ./.github/actions/tools
       # A single node skips the checks of the host's limits. The runner's disk may be fuller than CrateDB allows.
       - name: Start CrateDB
         run: |
@@ -79,11 +70,7 @@ jobs:
     timeout-minutes: 180
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: "25"
-          cache: maven
+      - uses: ./.github/actions/tools
       # RolloutTest runs its pods in user namespaces.
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: bash .ci/run -Pfull

@@ -28,11 +28,7 @@ jobs:
           version=${GITHUB_REF_NAME#v}
           grep -qxF "  <version>$version</version>" pom.xml || { echo "::error::pom.xml does not have the version $version"; exit 1; }
           echo "VERSION=$version" >>"$GITHUB_ENV"
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: "25"
-          cache: maven
+      - uses: ./.github/actions/tools
       - run: package/build ${{ matrix.options }}
       - name: Build the image
         run: |

@@ -91,7 +91,7 @@
     <dependency>
       <groupId>org.roaringbitmap</groupId>
       <artifactId>RoaringBitmap</artifactId>
-      <version>1.7.2</version>
+      <version>2.0.0</version>
     </dependency>
     <!-- Parquet needs Hadoop's Configuration. These six jars supply it without Hadoop's servers and clients. -->
     <dependency>
@@ -132,7 +132,7 @@
     <dependency>
       <groupId>com.fasterxml.woodstox</groupId>
       <artifactId>woodstox-core</artifactId>
-      <version>7.3.0</version>
+      <version>7.4.0</version>
       <scope>runtime</scope>
       <exclusions>
         <exclusion>
@@ -144,7 +144,7 @@
     <dependency>
       <groupId>org.codehaus.woodstox</groupId>
       <artifactId>stax2-api</artifactId>
-      <version>4.3.2</version>
+      <version>4.4.0</version>
       <scope>runtime</scope>
       <exclusions>
         <exclusion>

@@ -41,7 +41,7 @@ final class Outline {
   private @Nullable Set<String> required;
 
   Outline key(String key) {
-    return keys.computeIfAbsent(key, unused -> new Outline());
+    return keys.computeIfAbsent(key, _ -> new Outline());
   }
 
   Outline element() {

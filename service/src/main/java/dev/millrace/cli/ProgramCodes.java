@@ -59,7 +59,7 @@ public final class ProgramCodes implements CodeSection {
         new Code(
             "MR-JAVA",
             Reaction.REFUSES,
-            "There is no JDK 21 or newer on this machine.",
+            "There is no JDK 25 or newer on this machine.",
             "Install one, or set `JAVA_HOME`."),
         new Code(
             "MR-BUILD",

@@ -5,7 +5,7 @@ package dev.millrace.start;
  * instead of an error about class versions.
  */
 public final class Start {
-  private static final int LEAST = 21;
+  private static final int LEAST = 25;
 
   private Start() {}
 
@@ -14,7 +14,7 @@ public final class Start {
     if (version < LEAST) {
       System.err.println(
           "MR-JAVA: Millrace needs Java " + LEAST + " or newer, and this is Java " + version
-              + ". Install one (Debian: apt install openjdk-21-jre-headless; others:"
+              + ". Install one (Debian: apt install openjdk-25-jre-headless; others:"
               + " https://adoptium.net), or use the package that has its own");
       System.exit(2);
     }

@@ -107,10 +107,8 @@ public final class Relay implements AutoCloseable {
   private void startProcess() {
     List<String> command = new ArrayList<>(List.of("bash", "-c", wrap, "bash"));
     command.addAll(QuickJvm.command(heap, "--enable-native-access=ALL-UNNAMED"));
-    if (Runtime.version().feature() >= 23) {
-      // As the launcher has it: they warn of what a library of the cluster's does.
-      command.add("--sun-misc-unsafe-memory-access=allow");
-    }
+    // As in the launcher: the JDK would warn that a library of the cluster uses sun.misc.Unsafe.
+    command.add("--sun-misc-unsafe-memory-access=allow");
     command.addAll(ClassArchive.options());
     command.add("dev.millrace.cli.Main");
     command.add(word);

@@ -21,9 +21,31 @@ final class Programs {
       new PythonProgram(
           "meltanolabs-target-postgres", "0.8.1", List.of("singer-sdk==0.54.9"), "target-postgres");
 
-  /** Makes a column of each field that has one type, and renames a column whose type changes. */
+  /**
+   * Makes a column of each field that has one type, and renames a column whose type changes. The
+   * driver that it pins does not compile for Python 3.15, so its requirements are listed here.
+   */
   static final PythonProgram PIPELINEWISE_POSTGRES =
-      new PythonProgram("pipelinewise-target-postgres", "2.1.2", List.of(), "target-postgres");
+      new PythonProgram(
+          "pipelinewise-target-postgres",
+          "2.1.2",
+          List.of(
+              "--no-deps",
+              "pipelinewise-singer-python==1.3.0",
+              "psycopg2-binary==2.9.13",
+              "inflection==0.3.1",
+              "joblib==1.2.0",
+              "jsonschema==3.2.0",
+              "backoff==1.10.0",
+              "python-dateutil<3",
+              "attrs",
+              "ciso8601",
+              "pyrsistent",
+              "pytz",
+              "setuptools",
+              "simplejson",
+              "six"),
+          "target-postgres");
 
   /** Runs a tap and a target, and stores their state. */
   static final PythonProgram MELTANO =

@@ -210,7 +210,7 @@ public final class PostgresBench {
           target.copyTo(readyRows);
         }
         if (runsPeers) {
-          measure("ready-jsonb", round, (unused, into) -> into.copyFrom(readyRows), source, target);
+          measure("ready-jsonb", round, (_, into) -> into.copyFrom(readyRows), source, target);
         }
         // It takes longer than the others together.
         if (dlt.isPresent() && round == 1) {

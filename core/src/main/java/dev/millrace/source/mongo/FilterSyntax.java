@@ -5,7 +5,6 @@ import dev.millrace.source.mongo.internal.protocol.QueryExpression;
 import dev.millrace.source.mongo.internal.protocol.UnsupportedQueryException;
 import java.util.function.BiConsumer;
 import org.bson.BsonDocument;
-import org.bson.BsonValue;
 
 /** Checks a filter without a server. */
 @Unlisted
@@ -19,7 +18,7 @@ public final class FilterSyntax {
    */
   public static void check(BsonDocument filter, BiConsumer<String, String> problem) {
     try {
-      BsonValue unused = new QueryExpression(false, false).of(filter);
+      var _ = new QueryExpression(false, false).of(filter);
     } catch (UnsupportedQueryException e) {
       problem.accept(e.found(), e.expected());
     }

@@ -90,7 +90,7 @@ public final class MongoSourceOpener implements SourceOpener {
       @Override
       public void close() {
         if (!isTaken) {
-          CompletableFuture<?> unused = client.thenAccept(MongoClient::close);
+          var _ = client.thenAccept(MongoClient::close);
         }
       }
     };

@@ -71,11 +71,6 @@ public final class SchemaTypes implements DeclaredTypes {
   private final Scanning.When scans;
   private final LongSupplier nanoClock;
 
-  /**
-   * Used instead of {@code synchronized}. Targets call on virtual threads, and before Java 24 a
-   * monitor would pin their carrier threads. That would starve the virtual threads of {@link
-   * ConcurrentRequests}, for which they wait.
-   */
   private final Lock lock = new ReentrantLock();
 
   /** The number of requests for validators in the current cache period, by database. */

@@ -33,25 +33,13 @@ public final class Confirmation {
     return question.get().orElse(false);
   }
 
-  @SuppressWarnings("SystemConsoleNull") // In Java 21, System.console() can be null.
+  @SuppressWarnings("SystemConsoleNull") // Since Java 25, it is null again without a terminal.
   private static Optional<Boolean> askInTerminal() {
-    // The default console of Java 22 to 24 is JLine, which removes the JVM's handler of SIGINT.
+    // A user's options can select JLine as the console, which removes the JVM's handler of SIGINT.
     System.setProperty("jdk.console", "java.base");
     java.io.Console terminal = System.console();
-    return terminal != null && isTerminal(terminal)
+    return terminal != null && terminal.isTerminal()
         ? Optional.of("yes".equalsIgnoreCase(terminal.readLine("Type yes to continue: ")))
         : Optional.empty();
-  }
-
-  /**
-   * Calls {@code Console.isTerminal} if it exists. Java 22 added it, and can return a console even
-   * if the streams are redirected.
-   */
-  private static boolean isTerminal(java.io.Console console) {
-    try {
-      return Boolean.TRUE.equals(java.io.Console.class.getMethod("isTerminal").invoke(console));
-    } catch (ReflectiveOperationException e) {
-      return true;
-    }
   }
 }

@@ -39,7 +39,7 @@ class TerminalSignalsTest {
         ProgressDisplay.barsOr(new ProgressLines(System.err::println))
             .show(List.of(new CollectionProgress("p", "shop.orders".repeat(20), 1, 2, 1, 0, 1)), 0);
       } else {
-        // This is the default of Java 22 to 24.
+        // A user's options can select this console.
         System.setProperty("jdk.console", "jdk.internal.le");
         Confirmation.TERMINAL.isRefused();
       }

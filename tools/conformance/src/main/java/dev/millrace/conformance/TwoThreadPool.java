@@ -53,7 +53,7 @@ final class TwoThreadPool implements ConnectionPoolListener {
   /** A timeout needs no handling: the test then fails on a missing event. */
   private static void await(CountDownLatch latch) {
     try {
-      var unused = latch.await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+      var _ = latch.await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

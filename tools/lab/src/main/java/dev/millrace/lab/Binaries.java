@@ -251,13 +251,9 @@ public final class Binaries {
         "put it on PATH");
   }
 
-  /**
-   * The home of a JDK 21, for programs that fail on a newer one: this JVM's, else conda-forge's.
-   */
+  /** The home of a JDK 21, for programs that fail on a newer one. */
   public Path jdk21() throws IOException {
-    return Runtime.version().feature() == 21
-        ? Path.of(System.getProperty("java.home"))
-        : CondaPackage.JDK_21.program(host, "java").resolveSibling("../lib/jvm").normalize();
+    return CondaPackage.JDK_21.program(host, "java").resolveSibling("../lib/jvm").normalize();
   }
 
   /** SeaweedFS: {@code WEED}, else conda-forge's, else one on {@code PATH}. */

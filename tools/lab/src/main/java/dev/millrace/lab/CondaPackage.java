@@ -30,7 +30,7 @@ record CondaPackage(String name, String title, String version, String build) {
       new CondaPackage("postgresql", "PostgreSQL", "18.6", "hcb5e64f_3");
 
   /** A library that installs conda packages, so that users need no conda. */
-  private static final String INSTALLER = "py-rattler==0.30.0";
+  private static final String INSTALLER = "py-rattler==0.30.2";
 
   private static final String SCRIPT = "conda_install.py";
   private static final int WRONG_CHECKSUM_STATUS = 3;
@@ -75,7 +75,7 @@ record CondaPackage(String name, String title, String version, String build) {
                 work.toString(),
                 INSTALLER),
             PackageCache.FETCH_DEADLINE)
-        .requireSuccess("pip, which needs Python 3.10 or newer for " + INSTALLER + ",");
+        .requireSuccess("pip, which installs " + INSTALLER + ",");
     String script = extract(SCRIPT, work.resolve(SCRIPT));
     String lock = extract("conda/" + fullName() + ".sha256", work.resolve("lock"));
     Processes.Result result =

@@ -17,7 +17,7 @@ public final class MotoServer extends LocalServer {
   /** The extra {@code server} would install the libraries of all services. */
   private static final PythonProgram MOTO =
       new PythonProgram(
-          "moto", "5.2.5", List.of("moto[glue,s3]", "flask", "flask-cors"), "moto_server");
+          "moto", "5.2.7", List.of("moto[glue,s3]", "flask", "flask-cors"), "moto_server");
 
   private final Path program;
 

@@ -3,8 +3,8 @@ package dev.millrace.writer.batch;
 import dev.millrace.internal.Unlisted;
 import dev.millrace.model.MillraceException;
 import dev.millrace.sink.WrittenBeside;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -22,7 +22,7 @@ public final class WritingThread implements AutoCloseable {
   private final ExecutorService thread;
   private final String target;
   private final Function<RuntimeException, MillraceException> closedError;
-  private final Set<Future<?>> unfinished = new HashSet<>();
+  private final List<Future<?>> unfinished = new ArrayList<>();
   private volatile @Nullable Thread worker;
 
   /**

@@ -18,7 +18,7 @@ final class OtherEngines implements AutoCloseable {
       new PythonProgram(
           "pyiceberg",
           "0.12.0",
-          List.of("pyiceberg[pyarrow,sql-sqlite]", "chdb==4.5.1", "duckdb==1.5.5"),
+          List.of("pyiceberg[pyarrow,sql-sqlite]", "chdb==4.6.0", "duckdb==2.0.1"),
           "python");
   static final PythonProgram SPARK = new PythonProgram("pyspark", "4.1.3", List.of(), "python");
   private static final MavenJars SPARK_JARS =

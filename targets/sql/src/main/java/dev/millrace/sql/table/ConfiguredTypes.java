@@ -22,7 +22,7 @@ public record ConfiguredTypes(Dialect dialect, Connection connection) {
     Set<String> names = new TreeSet<>(rules.usual().sqlTypes().values());
     rules.named().values().forEach(it -> names.addAll(it.sqlTypes().values()));
     for (String name : names) {
-      var unused = dialect.metadata().namedType(connection, name);
+      var _ = dialect.metadata().namedType(connection, name);
     }
   }
 

@@ -108,6 +108,6 @@ final class SecondCursor {
    * ends. If it has already ended, the calling thread closes them.
    */
   void discard() {
-    CompletableFuture<?> unused = reply.thenRun(session::close);
+    var _ = reply.thenRun(session::close);
   }
 }

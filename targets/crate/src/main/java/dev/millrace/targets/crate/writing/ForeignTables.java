@@ -89,7 +89,7 @@ public final class ForeignTables {
             " WITH (\"mapping.total_fields.limit\" = %s)".formatted(limit));
     // Only a row can create a column without a type, and a query fails if its column is missing.
     if (old.data().contains(it -> it.type() == Column.Type.UNDEFINED)) {
-      var unused =
+      var _ =
           client.tryWrite(
               successor,
               "INSERT INTO %s (oid, data) VALUES ('', ?) ON CONFLICT DO NOTHING"

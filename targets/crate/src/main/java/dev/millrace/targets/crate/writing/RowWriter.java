@@ -271,7 +271,7 @@ public final class RowWriter {
     Document part = document.with(DocumentFitter.of(document.fitting(), table.data(), true).data());
     if (!addsOnlyEmptyValues(part)) {
       // The search writes each field that the server accepts.
-      var unused = new RejectedFields(part, table.data(), singleRows::write).acceptedPart(reason);
+      var _ = new RejectedFields(part, table.data(), singleRows::write).acceptedPart(reason);
       table.reloadColumns();
     }
   }

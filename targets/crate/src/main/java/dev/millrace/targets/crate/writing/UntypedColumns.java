@@ -65,7 +65,7 @@ final class UntypedColumns {
       // Only a row can make such a column one of objects, and so keep the empty arrays of older
       // rows. This row has its whole document in data_misfit until the caller writes it again.
       Value empty = emptyValues(table.data(), List.of(), arraysOfObjects::contains, true);
-      var unused = new SingleRowWriter(client, table).write(pending.with(empty.json()));
+      var _ = new SingleRowWriter(client, table).write(pending.with(empty.json()));
       table.reloadColumns();
     }
     return emptied;

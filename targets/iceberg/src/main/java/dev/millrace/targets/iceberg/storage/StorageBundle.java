@@ -46,7 +46,7 @@ final class StorageBundle extends URLClassLoader {
               .getConstructor()
               .newInstance();
       // Resolves the SDK's types in its signatures, so that a damaged jar fails here.
-      var unused = files.getClass().getDeclaredMethods();
+      var _ = files.getClass().getDeclaredMethods();
       files.initialize(properties);
       return files;
     } catch (ReflectiveOperationException | LinkageError e) {

@@ -39,7 +39,7 @@ public final class IdleWatch {
       askedAtNanos = now;
       StreamMark acknowledged = writePosition.mark();
       // A request without a reply needs no handling, because the next one follows.
-      var unused = session.requestStreamInfo().thenAccept(it -> compare(acknowledged, it));
+      var _ = session.requestStreamInfo().thenAccept(it -> compare(acknowledged, it));
     }
   }
 

@@ -57,7 +57,6 @@ final class Reader implements AutoCloseable {
     this.queue = queue;
     this.readNanos = readNanos;
     this.lost = lost;
-    // Before Java 24, a virtual thread that waits for the queue's monitor would block its carrier.
     this.thread =
         Thread.ofPlatform().daemon().name(name).unstarted(LogContext.inherited(this::run));
   }

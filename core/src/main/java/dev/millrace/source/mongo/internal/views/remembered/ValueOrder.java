@@ -87,7 +87,7 @@ final class ValueOrder {
     // A decimal can be too large for a double, and still be less than infinity.
     return first.isPresent() && second.isPresent()
         ? first.get().compareTo(second.get())
-        : Boolean.compare(first.isEmpty(), second.isEmpty()) * (int) Math.signum(x);
+        : Integer.signum(Boolean.compare(first.isEmpty(), second.isEmpty())) * (int) Math.signum(x);
   }
 
   /** Returns empty for NaN and the infinities. */
