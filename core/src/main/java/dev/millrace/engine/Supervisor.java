@@ -235,6 +235,12 @@ public final class Supervisor implements AutoCloseable {
     return loop.status.get().copy();
   }
 
+  /** Whether a run is open. It ends a moment before the state {@code Running} does. */
+  @Internal
+  public boolean hasOpenRun() {
+    return loop.running().isPresent();
+  }
+
   /** What the last run knew when it ended; empty if none has ended in this leadership. */
   @Internal
   public Optional<LastRun> lastRun() {

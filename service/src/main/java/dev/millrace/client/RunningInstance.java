@@ -191,7 +191,7 @@ public final class RunningInstance {
         .map(RunningInstance::infos);
   }
 
-  /** Converts the result of {@link #pipelines}. */
+  /** Converts the result of {@link #pipelines(Optional)}. */
   public static List<PipelineInfo> infos(JsonNode pipelines) {
     return List.of(ApiJson.read(pipelines, PipelineInfo[].class));
   }
@@ -203,14 +203,19 @@ public final class RunningInstance {
    * @param token as for {@link #ask}
    */
   public Optional<JsonNode> pipelines(Optional<Secret> token) {
-    return id().flatMap(any -> get(PIPELINES, JsonNode.class, tokenToRead(token)))
+    return pipelines("", token);
+  }
+
+  private Optional<JsonNode> pipelines(String query, Optional<Secret> token) {
+    return id().flatMap(_ -> get(PIPELINES + query, JsonNode.class, tokenToRead(token)))
         .filter(JsonNode::isArray);
   }
 
-  /** As {@link #pipelines}, after the instance has read again what is stored about them. */
+  /**
+   * As {@link #pipelines(Optional)}, after the instance has read again what is stored about them.
+   */
   public Optional<JsonNode> pipelinesWithRecords(Optional<Secret> token) {
-    return id().flatMap(any -> get(PIPELINES + "?records=read", JsonNode.class, tokenToRead(token)))
-        .filter(JsonNode::isArray);
+    return pipelines("?records=read", token);
   }
 
   /**

@@ -109,7 +109,7 @@ public final class RecordWatch {
     return read();
   }
 
-  /** Reads if that is due. The result completes when no reading is left to wait for. */
+  /** Begins a reading if one is due. The result completes when that one, or a running one, ends. */
   public synchronized CompletableFuture<Void> readIfDue() {
     CompletableFuture<Void> current = running;
     if (current != null) {

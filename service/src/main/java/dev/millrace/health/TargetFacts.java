@@ -2,7 +2,6 @@ package dev.millrace.health;
 
 import dev.millrace.engine.CopyView;
 import dev.millrace.engine.LastRun;
-import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
@@ -18,11 +17,6 @@ import java.util.OptionalLong;
  * @param watch empty for a job, which ends when its pipeline does
  */
 public record TargetFacts(Supervisor pipeline, Optional<RecordWatch> watch) {
-  /** A run ends a moment before the state does. */
-  private boolean isRunning() {
-    return pipeline.state() instanceof PipelineState.Running
-        && pipeline.lastRun().filter(it -> it.number() == pipeline.runs()).isEmpty();
-  }
 
   private Optional<StoredRecords> anyReading() {
     return watch.flatMap(RecordWatch::known).map(RecordWatch.Known::records);
@@ -32,12 +26,7 @@ public record TargetFacts(Supervisor pipeline, Optional<RecordWatch> watch) {
   private Optional<StoredRecords> afterLastRun() {
     return watch
         .flatMap(RecordWatch::known)
-        .filter(it ->
-            pipeline
-                .lastRun()
-                .filter(
-                    last -> it.began().runs() < last.number() + (it.began().isRunning() ? 1 : 0))
-                .isEmpty())
+        .filter(it -> pipeline.lastRun().map(it.began()::isAfter).orElse(true))
         .map(RecordWatch.Known::records);
   }
 
@@ -48,12 +37,13 @@ public record TargetFacts(Supervisor pipeline, Optional<RecordWatch> watch) {
 
   /** Whether the store was found to have no position, although the pipeline does not run. */
   public boolean hasNoPosition() {
-    return !isRunning() && afterLastRun().filter(it -> it.checkpoint().isEmpty()).isPresent();
+    return !pipeline.hasOpenRun()
+        && afterLastRun().filter(it -> it.checkpoint().isEmpty()).isPresent();
   }
 
   /** Empty if unknown. */
   public OptionalLong deadLetters() {
-    if (isRunning()) {
+    if (pipeline.hasOpenRun()) {
       return OptionalLong.of(pipeline.deadLetters());
     }
     return afterLastRun()
@@ -68,7 +58,7 @@ public record TargetFacts(Supervisor pipeline, Optional<RecordWatch> watch) {
    * may have stored another checkpoint since.
    */
   public CopyView copy() {
-    if (isRunning()) {
+    if (pipeline.hasOpenRun()) {
       return pipeline.copy();
     }
     Optional<LastRun> last = pipeline.lastRun();
@@ -86,7 +76,7 @@ public record TargetFacts(Supervisor pipeline, Optional<RecordWatch> watch) {
     MissingValues all = new MissingValues();
     pipeline.missingValues().forEach(all::addAll);
     Optional<StoredRecords> read = afterLastRun();
-    if (!hasNoPosition() && (!isRunning() || read.isEmpty())) {
+    if (!hasNoPosition() && (!pipeline.hasOpenRun() || read.isEmpty())) {
       Map<Namespace, Map<String, Long>> counted =
           read.map(StoredRecords::missingValues).orElse(Map.of());
       pipeline

@@ -7,7 +7,6 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.internal.oplog.OplogForecast;
 import java.util.Map;
-import java.util.Optional;
 
 /** A {@link RecordWatch}'s access to its pipeline. Thread-safe. */
 interface WatchedPipeline {
@@ -21,6 +20,10 @@ interface WatchedPipeline {
   record Moment(PipelineState state, long runs, long changes, boolean isShortOfOplog) {
     boolean isRunning() {
       return state instanceof PipelineState.Running;
+    }
+
+    boolean isAfter(LastRun ended) {
+      return runs > ended.number() || (runs == ended.number() && !isRunning());
     }
 
     boolean isElsewhere() {
@@ -57,8 +60,10 @@ interface WatchedPipeline {
       @Override
       public Map<Namespace, Map<String, Long>> missingValues() {
         Map<Namespace, Map<String, Long>> running = pipeline.missingValues();
-        Optional<LastRun> ended = pipeline.lastRun().filter(it -> it.number() == pipeline.runs());
-        return ended.map(LastRun::missingValues).orElse(running);
+        // Ask afterwards, because a run that has just ended reports no values.
+        return pipeline.hasOpenRun()
+            ? running
+            : pipeline.lastRun().map(LastRun::missingValues).orElse(Map.of());
       }
 
       @Override

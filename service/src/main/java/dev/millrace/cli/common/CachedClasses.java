@@ -27,7 +27,9 @@ public final class CachedClasses {
   /** The system property in which the launcher passes the archive's path. */
   private static final String ARCHIVE = "millrace.class.archive";
 
-  /** The system property that allows to delete an archive that lacks many classes. */
+  /**
+   * The launcher sets this system property for the commands whose first run may load few classes.
+   */
   private static final String RENEWS = "millrace.class.archive.renew";
 
   /**

@@ -58,7 +58,10 @@ public record ServerError(int status, JsonNode error) {
         || type().equals("index_create_block_exception");
   }
 
-  /** The only block with the status 429 is the one that a disk at the flood stage causes. */
+  /**
+   * Whether the cluster blocks writes because a disk is nearly full. Its other blocks do not have
+   * the status 429.
+   */
   public boolean isDiskFull() {
     return (status == 429 && type().equals("cluster_block_exception"))
         || type().equals("index_create_block_exception");
