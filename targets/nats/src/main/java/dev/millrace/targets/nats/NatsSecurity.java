@@ -39,13 +39,19 @@ final class NatsSecurity {
   static Options.Builder options(NatsTarget config, ServerAddress server, boolean isTlsRequired) {
     Options.Builder builder = new Options.Builder();
     logIn(builder, config.login());
-    if (isTlsRequired || config.tls().isPresent() || isTls(config.servers())) {
+    if (server.isPlainWebSocket()) {
+      if (config.tls().isPresent()) {
+        throw Failure.fatal(
+            "MR-NATS-URL",
+            "`sink.tls` is set, but a URL with ws:// has no TLS: write wss://, or remove `sink.tls`");
+      }
+    } else if (isTlsRequired || config.tls().isPresent() || isTls(config.servers())) {
       builder.sslContext(requestingName(context(config), server.name()));
     }
     return builder;
   }
 
-  /** Returns a TLS context that verifies the host name, which the NATS library does not request. */
+  /** Returns a TLS context that verifies the host name. */
   private static SSLContext context(NatsTarget config) {
     Optional<Path> certificate = config.tls().flatMap(NatsTls::certificate);
     Optional<Path> key = config.tls().flatMap(NatsTls::key);
@@ -64,8 +70,8 @@ final class NatsSecurity {
 
   /**
    * Asks for this host name in the handshake (SNI), so that Java accepts a certificate for it too.
-   * Java would otherwise know only the IP address, which the library has looked up or the cluster
-   * has announced.
+   * Java would otherwise know only the IP address, which Millrace has looked up or the cluster has
+   * announced.
    */
   private static SSLContext requestingName(SSLContext context, String name) {
     if (!HOST_NAME.matcher(name).matches()) {

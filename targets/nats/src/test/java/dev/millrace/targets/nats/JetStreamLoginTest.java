@@ -13,11 +13,10 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Term;
 import dev.millrace.settings.Secret;
-import dev.millrace.targets.nats.connection.ConnectAttempt;
 import dev.millrace.testing.SystemTest;
 import io.nats.client.Connection;
-import io.nats.client.ErrorListener;
 import io.nats.client.NKey;
+import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nats.client.api.StreamConfiguration;
 import java.nio.file.Files;
@@ -122,21 +121,14 @@ class JetStreamLoginTest {
   @SuppressWarnings("try") // Connection.close declares InterruptedException
   void triesTheNextServerAsSoonAsOneRejectsTheLogin() throws Exception {
     try (NatsServer rejecting = NatsServer.builder().token("t0ken").start()) {
-      ConnectAttempt attempt = new ConnectAttempt();
+
       Options options =
           Options.builder()
               .servers(new String[] {bare(rejecting), Lab.nats().url()})
               .noRandomize()
               .connectionTimeout(Duration.ofDays(1))
-              .errorListener(
-                  new ErrorListener() {
-                    @Override
-                    public void errorOccurred(Connection connection, String error) {
-                      attempt.serverReported(error);
-                    }
-                  })
               .build();
-      try (Connection connection = attempt.connect(options)) {
+      try (Connection connection = Nats.connect(options)) {
         assertThat(connection.getServerInfo().getPort()).isEqualTo(Lab.nats().port());
         assertThat(Thread.currentThread().isInterrupted()).isFalse();
       }

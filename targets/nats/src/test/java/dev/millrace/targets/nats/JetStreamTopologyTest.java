@@ -91,11 +91,8 @@ class JetStreamTopologyTest extends JetStreamFixture {
         keep(
             NatsCluster.start(
                 any -> builder().user("ann", "secret").tls(pem.certificate(), pem.key())));
-    NatsTls trusting =
-        new NatsTls(Optional.of(pem.certificate()), Optional.empty(), Optional.empty());
     NatsTarget target =
-        target(
-            cluster.server(0).url().replace("127.0.0.1", "localhost"), Optional.of(trusting), "");
+        target(cluster.server(0).url().replace("127.0.0.1", "localhost"), trusting(pem), "");
     // A stream with three replicas shows that the first server knows both others.
     Awaitility.await()
         .ignoreExceptions()
@@ -114,6 +111,40 @@ class JetStreamTopologyTest extends JetStreamFixture {
     Awaitility.await()
         .untilAsserted(
             () -> assertThatCode(() -> target.connect("test").close()).doesNotThrowAnyException());
+  }
+
+  @Test
+  void acceptsACertificateForTheAddressOfAName(@TempDir Path folder) throws Exception {
+    PemFiles pem = PemFiles.make(folder, "server", "ip:127.0.0.1");
+    NatsServer server = keep(builder().tls(pem.certificate(), pem.key()).start());
+    NatsTarget byName = target(server.url().replace("127.0.0.1", "localhost"), trusting(pem), "");
+
+    assertThatCode(() -> byName.connect("test").close()).doesNotThrowAnyException();
+  }
+
+  @Test
+  void advisesOnlyItsOwnSettingsForACertificateOfAnotherName(@TempDir Path folder)
+      throws Exception {
+    PemFiles pem = PemFiles.make(folder, "server", "dns:other.example");
+    NatsServer server = keep(builder().tls(pem.certificate(), pem.key()).start());
+    NatsTarget target = target(server.url(), trusting(pem), "");
+
+    assertThat(failure(() -> target.connect("test")).message())
+        .contains("No subject alternative")
+        .doesNotContain("tlsServerName");
+  }
+
+  @Test
+  void refusesAWebSocketThatWouldIgnoreTheTlsSettings(@TempDir Path folder) throws Exception {
+    PemFiles pem = PemFiles.make(folder, "server", "ip:127.0.0.1");
+    NatsTarget target = target("ws://127.0.0.1:" + Ports.free(), trusting(pem), "");
+
+    assertThat(failure(() -> target.connect("test")).message()).contains("write wss://");
+  }
+
+  private static Optional<NatsTls> trusting(PemFiles pem) {
+    return Optional.of(
+        new NatsTls(Optional.of(pem.certificate()), Optional.empty(), Optional.empty()));
   }
 
   @Test

@@ -4,6 +4,7 @@ import dev.millrace.model.Failure;
 import dev.millrace.settings.Secret;
 import io.nats.client.AuthenticationException;
 import io.nats.client.Connection;
+import io.nats.client.Nats;
 import java.io.IOException;
 import java.net.UnknownHostException;
 import java.util.List;
@@ -38,7 +39,7 @@ final class Dialer {
   Link dial() {
     try {
       for (ServerAddress server : order.servers()) {
-        Link link = isWorthTrying(server) ? tryServer(server, /* isTlsRequired= */ false) : null;
+        Link link = isWorthTrying(server) ? tryServer(server) : null;
         if (link != null) {
           return link;
         }
@@ -75,19 +76,27 @@ final class Dialer {
     return answering.contains(server);
   }
 
-  private @Nullable Link tryServer(ServerAddress server, boolean isTlsRequired)
+  private @Nullable Link tryServer(ServerAddress server) throws InterruptedException {
+    try {
+      for (String url : server.libraryUrls()) {
+        Link link = tryAddress(server, url, /* isTlsRequired= */ false);
+        if (link != null) {
+          return link;
+        }
+      }
+    } catch (UnknownHostException e) {
+      noteFailure(server, false, ": the host name is unknown");
+    }
+    return null;
+  }
+
+  private @Nullable Link tryAddress(ServerAddress server, String url, boolean isTlsRequired)
       throws InterruptedException {
-    ConnectAttempt attempt = new ConnectAttempt();
-    LastErrorListener errors = new LastErrorListener(attempt);
+    LastErrorListener errors = new LastErrorListener();
     try {
       Connection connection =
-          attempt.connect(
-              NatsOptions.of(
-                  security.options(server, isTlsRequired),
-                  server.libraryUrl(),
-                  name,
-                  errors,
-                  traffic));
+          Nats.connect(
+              NatsOptions.of(security.options(server, isTlsRequired), url, name, errors, traffic));
       if (server.isAnnounced() && !order.isOfCluster(connection.getServerInfo())) {
         connection.close();
         return null;
@@ -96,17 +105,18 @@ final class Dialer {
       return new Link(connection, errors, traffic, order, where);
     } catch (IOException e) {
       if (errors.isTlsRequired() && !isTlsRequired) {
-        return tryServer(server, /* isTlsRequired= */ true);
+        return tryAddress(server, url, /* isTlsRequired= */ true);
       }
-      // The error names the servers in the settings, so only their problems belong in it.
-      if (!server.isAnnounced()) {
-        isLoginRejected = e instanceof AuthenticationException;
-        problem =
-            e instanceof UnknownHostException
-                ? ": the host name is unknown"
-                : errors.connectionProblem();
-      }
+      noteFailure(server, e instanceof AuthenticationException, errors.connectionProblem());
       return null;
+    }
+  }
+
+  /** The error names the servers in the settings, so only their problems belong in it. */
+  private void noteFailure(ServerAddress server, boolean isAboutLogin, String why) {
+    if (!server.isAnnounced()) {
+      isLoginRejected = isAboutLogin;
+      problem = why;
     }
   }
 }

@@ -11,7 +11,6 @@ final class LastErrorListener implements ErrorListener {
   private static final TlsProblem.Names TLS_SETTINGS =
       new TlsProblem.Names("`sink.tls.ca` or NATS_TLS_CA", "`sink.tls.certificate`");
 
-  private final ConnectAttempt attempt;
   private volatile String last = "";
   private volatile @Nullable Exception exception;
 
@@ -21,10 +20,6 @@ final class LastErrorListener implements ErrorListener {
     return e == null || TlsProblem.of(e).isPresent()
         ? last
         : NatsErrors.connectionProblem(e).map(why -> ": " + why).orElse(last);
-  }
-
-  LastErrorListener(ConnectAttempt attempt) {
-    this.attempt = attempt;
   }
 
   /** Whether the server has refused a connection without TLS. */
@@ -39,18 +34,22 @@ final class LastErrorListener implements ErrorListener {
   @Override
   public void errorOccurred(Connection connection, String error) {
     last = " (" + Passwords.hidden(error) + ")";
-    attempt.serverReported(error);
   }
 
   @Override
   public void exceptionOccurred(Connection connection, Exception e) {
     exception = e;
+    // For a wrong name in a certificate, the library advises an option that Millrace lacks.
+    Throwable quoted = e;
+    while (quoted.toString().contains("tlsServerName") && quoted.getCause() != null) {
+      quoted = quoted.getCause();
+    }
     // Keep the previous error text if this exception has no message.
-    if (e.getMessage() != null) {
+    if (quoted.getMessage() != null) {
       last =
           " (%s)%s"
               .formatted(
-                  Passwords.hidden(e.getMessage()),
+                  Passwords.hidden(quoted.getMessage()),
                   TlsProblem.of(e).map(it -> ": " + it.explain(TLS_SETTINGS)).orElse(""));
     }
   }

@@ -1,9 +1,12 @@
 package dev.millrace.targets.nats.connection;
 
 import dev.millrace.settings.Secret;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.URL;
 import java.net.UnknownHostException;
+import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -44,13 +47,38 @@ public record ServerAddress(Secret url, String name, boolean isAnnounced) {
     return port == null ? DEFAULT_PORT : Integer.parseInt(port);
   }
 
-  /** Returns the URL for the NATS library, with the IP address for a name that it would reject. */
-  String libraryUrl() throws UnknownHostException {
-    if (!host().contains("_")) {
-      return url.reveal();
+  /** Whether this is a WebSocket without TLS, which the server cannot turn on later. */
+  public boolean isPlainWebSocket() {
+    return scheme().equalsIgnoreCase("ws");
+  }
+
+  /**
+   * Returns a URL for each address of the host, to try in turn. Given a name, the NATS library
+   * would spend its whole time limit on the first address, and accept a certificate only for that
+   * name. A WebSocket keeps its name, which a proxy needs, unless the library would reject it.
+   */
+  List<String> libraryUrls() throws UnknownHostException {
+    if (host().contains("_")) {
+      return urlsOfAddresses();
     }
-    String address = InetAddress.getByName(host()).getHostAddress();
-    return replacing("host", address.contains(":") ? "[" + address + "]" : address);
+    try {
+      boolean isWebSocket = scheme().toLowerCase(Locale.ROOT).startsWith("ws");
+      return isWebSocket ? List.of(url.reveal()) : urlsOfAddresses();
+    } catch (UnknownHostException e) {
+      // The library tells an invalid URL from an unknown name.
+      return List.of(url.reveal());
+    }
+  }
+
+  private List<String> urlsOfAddresses() throws UnknownHostException {
+    List<InetAddress> all = List.of(InetAddress.getAllByName(host()));
+    // Many machines have no route for IPv6, and that error would hide the real one.
+    List<InetAddress> ipv4 = all.stream().filter(Inet4Address.class::isInstance).toList();
+    return (ipv4.isEmpty() ? all : ipv4)
+        .stream()
+            .map(InetAddress::getHostAddress)
+            .map(it -> replacing("host", it.contains(":") ? "[" + it + "]" : it))
+            .toList();
   }
 
   private String replacing(String part, String text) {
