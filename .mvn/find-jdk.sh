@@ -12,7 +12,8 @@ feature() {
   echo "${version:-0}"
 }
 
-fits() { [ -x "$1/bin/java" ] && [ "$(feature "$1")" -ge "$least_jdk" ]; }
+# With jdk_needs=javac, a runtime without a compiler does not fit.
+fits() { [ -x "$1/bin/${jdk_needs:-java}" ] && [ "$(feature "$1")" -ge "$least_jdk" ]; }
 
 # Prints the home of the JDK that a program named java starts, or fails if that JDK does not fit.
 jdk_of() {

@@ -32,8 +32,7 @@ import java.util.zip.ZipOutputStream;
  * supertypes, and their public and protected members without code. It leaves out packages named
  * {@code internal} and methods marked {@code @Internal}.
  *
- * <p>Run {@code java core/src/api/Shrink.java CORE.jar WRITER.jar} in the project's folder, on JDK
- * 24 or newer.
+ * <p>Run {@code java core/src/api/Shrink.java CORE.jar WRITER.jar} in the project's folder.
  */
 public final class Shrink {
   private static final ClassFile FILES = ClassFile.of(ClassFile.ConstantPoolSharingOption.NEW_POOL);

@@ -19,7 +19,6 @@ import dev.millrace.source.mongo.internal.connection.MongoClients;
 import dev.millrace.table.ColumnType;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
-import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -94,15 +93,6 @@ class SchemaTypesTest {
     } finally {
       Lab.mongo().client().getDatabase(database).drop();
     }
-  }
-
-  /**
-   * The newer Java that usually runs the tests does not pin threads, so it cannot show the hang.
-   */
-  @Test
-  void holdsNoMonitorThatWouldPinAVirtualThread() {
-    assertThat(SchemaTypes.class.getDeclaredMethods())
-        .noneMatch(method -> Modifier.isSynchronized(method.getModifiers()));
   }
 
   private void declare(String command, String collection, String type) {
