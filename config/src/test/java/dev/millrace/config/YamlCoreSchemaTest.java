@@ -194,6 +194,6 @@ class YamlCoreSchemaTest extends ConfigFixture {
   @ValueSource(
       strings = {"", "1.5", "-1", ".inf", ".nan", "True", "0x10000", "0x10000000000000050"})
   void otherScalarsAreNoPort(String text) {
-    assertThat(Values.port(text)).isEmpty();
+    assertThat(Values.ports().apply(text)).isEmpty();
   }
 }

@@ -285,12 +285,10 @@ public final class Supervisor implements AutoCloseable {
             .orElseGet(OperatorRequests::notRunningError));
   }
 
-  /** Sets the plan for the next start. It must have the same name. */
-  public void replan(PipelinePlan next) {
-    loop.plan = next;
-  }
-
-  /** As {@link #replan}, and restarts the pipeline at once, without giving up leadership. */
+  /**
+   * Restarts the pipeline at once with another plan, without giving up leadership. The plan must
+   * have the same name.
+   */
   @Internal
   public void reconnect(PipelinePlan next) {
     loop.reconnect(next);

@@ -251,7 +251,7 @@ public final class BsonBytes {
 
   static MalformedBsonException unknownType(byte type, byte[] bson, int offset) {
     return FailedRow.isMarkBefore(bson, offset)
-        ? MalformedBsonException.ofFailedRow(offset)
+        ? MalformedBsonException.ofFailedRow()
         : new MalformedBsonException("unknown type 0x" + Integer.toHexString(type & 0xff), offset);
   }
 

@@ -84,11 +84,6 @@ public final class CopyJson {
     BsonJson.value(id.type(), id.bytes(), id.offset(), mode, out);
   }
 
-  /** As {@link #write(Change.Reset, JsonMode, JsonBuffer)}, in Extended JSON. */
-  public static void write(Change.Reset announcement, JsonBuffer out) {
-    write(announcement, JsonMode.RELAXED, out);
-  }
-
   /** Appends the announcement that a new snapshot of a collection begins. */
   public static void write(Change.Reset announcement, JsonMode mode, JsonBuffer out) {
     out.ascii("{\"operationType\": \"reset\"");
@@ -103,11 +98,6 @@ public final class CopyJson {
     out.ascii("{\"operationType\": \"swept\"");
     namespace(announcement.namespace(), out);
     out.ascii(", \"generation\": ").quoted(announcement.generation().id()).ascii('}');
-  }
-
-  /** As {@link #write(Change.Committed, JsonMode, JsonBuffer)}, in Extended JSON. */
-  public static void write(Change.Committed announcement, JsonBuffer out) {
-    write(announcement, JsonMode.RELAXED, out);
   }
 
   /** Appends a commit point, or the withdrawal of the last one. */

@@ -11,22 +11,19 @@ import dev.millrace.internal.Unlisted;
 public final class MalformedBsonException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  private final int offset;
-
   private final boolean isOfFailedRow;
 
   MalformedBsonException(String what, int offset) {
-    this("Malformed BSON at byte " + offset + ": " + what, offset, false);
+    this("Malformed BSON at byte " + offset + ": " + what, false);
   }
 
-  private MalformedBsonException(String message, int offset, boolean isOfFailedRow) {
+  private MalformedBsonException(String message, boolean isOfFailedRow) {
     super(message);
-    this.offset = offset;
     this.isOfFailedRow = isOfFailedRow;
   }
 
-  static MalformedBsonException ofFailedRow(int offset) {
-    return new MalformedBsonException(FailedRow.REASON, offset, true);
+  static MalformedBsonException ofFailedRow() {
+    return new MalformedBsonException(FailedRow.REASON, true);
   }
 
   /** The code of the document's dead letter. */
@@ -37,10 +34,5 @@ public final class MalformedBsonException extends RuntimeException {
   /** What is wrong, as it continues "the document is …". */
   public String reason() {
     return (isOfFailedRow ? "" : "not valid BSON: ") + getMessage();
-  }
-
-  /** The index in the array at which the error was found. */
-  public int offset() {
-    return offset;
   }
 }

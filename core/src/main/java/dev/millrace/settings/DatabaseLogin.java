@@ -24,11 +24,6 @@ public record DatabaseLogin(String user, Secret password) {
    */
   private static final Secret PLACEHOLDER = new Secret("invalid");
 
-  /** Reads the login; empty if the configuration has no user. */
-  public static Optional<DatabaseLogin> in(Settings settings) {
-    return in(settings, Optional.empty());
-  }
-
   /**
    * Reads the login; empty if the configuration has neither {@code user} nor {@code password}. A
    * password without any user is reported as an error, and the result is empty too.

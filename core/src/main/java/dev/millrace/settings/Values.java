@@ -99,10 +99,6 @@ public final class Values {
     return between(0, 65_535);
   }
 
-  public static Optional<Integer> port(String text) {
-    return ports().apply(text);
-  }
-
   public static Optional<String> name(String text) {
     return Optional.of(text).filter(t -> NAME_PATTERN.matcher(t).matches());
   }

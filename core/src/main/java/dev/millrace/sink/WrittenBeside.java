@@ -5,8 +5,6 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
 
@@ -14,15 +12,6 @@ import java.util.function.Function;
 @Unlisted
 public final class WrittenBeside {
   private WrittenBeside() {}
-
-  /** Returns an executor with one daemon thread. */
-  public static ExecutorService thread(String name) {
-    return Executors.newSingleThreadExecutor(work -> {
-      Thread thread = new Thread(work, name);
-      thread.setDaemon(true);
-      return thread;
-    });
-  }
 
   /**
    * Implements {@link Delivery#await} for a background write.

@@ -8,7 +8,6 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
-import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 
@@ -27,7 +26,6 @@ import org.bson.BsonValue;
 public record Subset(BsonDocument filter, BsonDocument projection, List<Rule> rules) {
   public static final Subset ALL = new Subset(new BsonDocument(), new BsonDocument());
 
-  private static final String EXPRESSION = "$expr";
   private static final int HASH_BYTES = 8;
 
   /**
@@ -82,11 +80,6 @@ public record Subset(BsonDocument filter, BsonDocument projection, List<Rule> ru
 
   public boolean isFiltering() {
     return !filter.isEmpty();
-  }
-
-  /** The {@code $expr} of the filter, without its other conditions; true if it has none. */
-  public BsonValue expression() {
-    return filter.getOrDefault(EXPRESSION, BsonBoolean.TRUE);
   }
 
   public boolean isProjecting() {

@@ -51,11 +51,6 @@ public interface Tables extends AutoCloseable {
    */
   List<Found> collections(String database);
 
-  /** Returns the top-level field names in a sample of the documents; empty if they are unknown. */
-  default List<String> fields(Namespace namespace) {
-    return List.of();
-  }
-
   /**
    * Passes a sample of a collection to {@code each}: all documents if it has at most 100,000, and
    * otherwise 4,000 random ones. Of a time series, it passes the first 100,000.

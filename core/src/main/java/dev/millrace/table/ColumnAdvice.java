@@ -26,11 +26,6 @@ public final class ColumnAdvice {
    *
    * @param field its path, as in {@link FieldRules}
    */
-  public static String retyping(Namespace namespace, String field) {
-    return phrase(namespace, field).toString();
-  }
-
-  /** As {@link #retyping}. */
   @Internal
   public static Phrase phrase(Namespace namespace, String field) {
     String collection = Shell.name(namespace.toString());
@@ -65,12 +60,7 @@ public final class ColumnAdvice {
     };
   }
 
-  /** Returns the command that gives a column the type of its values. */
-  public static String command(Namespace namespace, String field) {
-    return RETYPE + " " + argument(namespace, field);
-  }
-
-  /** Returns the command with this argument, quoted for a shell. */
+  /** Returns the command that gives a column the type of its values, quoted for a shell. */
   public static String command(String argument) {
     return RETYPE + " " + Shell.name(argument);
   }

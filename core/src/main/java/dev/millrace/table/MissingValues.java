@@ -112,10 +112,6 @@ public final class MissingValues {
     return Cause.RIGHT_TYPE.keyOf(path);
   }
 
-  public static boolean hasRightType(String path) {
-    return causeOf(path) == Cause.RIGHT_TYPE;
-  }
-
   /** Marks the path of values that were only counted, unless it has a mark. */
   public static String ofUnknownType(String path) {
     return causeOf(path) == Cause.OTHER_TYPE ? Cause.UNKNOWN_TYPE.keyOf(path) : path;
@@ -182,12 +178,6 @@ public final class MissingValues {
           own.keySet().stream().filter(it -> unmarked(it).equals(name)).findFirst().orElse(field),
           count - known);
     });
-  }
-
-  /** Replaces the counts of a collection, for a target that has counted its rows. */
-  public synchronized void set(Namespace namespace, Map<String, Long> byField) {
-    forget(namespace);
-    addAll(namespace, byField);
   }
 
   /** Call it when all rows of a collection are removed or written again. */

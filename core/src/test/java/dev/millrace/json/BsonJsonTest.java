@@ -336,7 +336,7 @@ class BsonJsonTest {
       try {
         CanonicalKey.of(BsonBytes.DOCUMENT, bson, 0);
       } catch (MalformedBsonException e) {
-        assertThat(e.offset()).isNotNegative();
+        assertThat(e.getMessage()).containsPattern("^Malformed BSON at byte \\d");
       }
     }
     assertThat(refused).isGreaterThan(15_000);

@@ -30,7 +30,9 @@ class TapTimeSeriesTest extends TapFixture {
     try (Tables tables = TapFactory.tables(config())) {
       Tables.Found found = tables.collections(database).getFirst();
       assertThat(found.documents()).isIn(2L, -1L);
-      assertThat(tables.fields(found.namespace())).contains("at");
+      List<String> fields = new ArrayList<>();
+      tables.sample(found.namespace(), document -> fields.addAll(document.keySet()));
+      assertThat(fields).contains("at");
     }
     Told told = run(null, stream("readings", TapStream.Method.LOG_BASED));
     source.runCommand(BsonDocument.parse("{profile: 0}"));

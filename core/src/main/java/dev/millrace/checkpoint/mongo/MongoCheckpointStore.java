@@ -125,13 +125,8 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore, 
     this.scanning = scanning;
   }
 
-  /** Creates a store in a MongoDB target, whose sink writes the same document with each batch. */
-  public static MongoCheckpointStore besideRows(String uri, Namespace namespace, String pipeline) {
-    return besideRows(uri, namespace, pipeline, MongoFailures::of);
-  }
-
   /**
-   * As {@link #besideRows(String, Namespace, String)}, with the target's own error codes.
+   * Creates a store in a MongoDB target, whose sink writes the same document with each batch.
    *
    * @param failures converts a driver's exception, given a description of the failed operation
    */

@@ -36,7 +36,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -260,13 +259,6 @@ public final class MongoTables implements Tables {
             .filter(Filters.and(Filters.eq("name", name), Filters.eq("type", "timeseries")))
             .first()
         != null;
-  }
-
-  @Override
-  public List<String> fields(Namespace namespace) {
-    Set<String> names = new TreeSet<>();
-    sample(namespace, document -> names.addAll(document.keySet()));
-    return List.copyOf(names);
   }
 
   @Override

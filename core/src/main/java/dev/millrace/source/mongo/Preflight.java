@@ -486,11 +486,6 @@ public final class Preflight {
     }
   }
 
-  /** Checks whether the stream can resume from a stored position. */
-  public Finding position(Checkpoint stored) {
-    return position(stored, false);
-  }
-
   /**
    * Checks whether the stream can resume from a stored position.
    *

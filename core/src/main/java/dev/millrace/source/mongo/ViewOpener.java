@@ -252,10 +252,6 @@ public final class ViewOpener implements SourceOpener, Origin.Known {
     return finding.level() == Finding.Level.OK;
   }
 
-  public Checked check() {
-    return check(Set.of());
-  }
-
   /**
    * @param tolerated the views whose refusal is no finding
    */

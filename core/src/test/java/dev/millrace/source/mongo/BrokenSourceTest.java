@@ -49,7 +49,7 @@ class BrokenSourceTest {
         assertThat(failure.code()).isEqualTo("MR-HISTORY-LOST");
         Checkpoint stored = new Checkpoint(first.event().position(), new Term(1), "", "", "");
         Preflight preflight = new Preflight(r.options(), Optional.empty());
-        assertThat(preflight.position(stored).level()).isEqualTo(Level.FAULT);
+        assertThat(preflight.position(stored, false).level()).isEqualTo(Level.FAULT);
         assertThat(preflight.position(stored, true).level())
             .as("what a new snapshot mends")
             .isEqualTo(Level.WARNING);

@@ -318,7 +318,7 @@ class PreflightTest {
     Checkpoint foreign =
         new Checkpoint(
             Position.of("82692000000000000" + "12B022C0100"), new Term(1), "another", "x", "");
-    assertThat(new Preflight(options, Optional.empty()).position(foreign).code())
+    assertThat(new Preflight(options, Optional.empty()).position(foreign, false).code())
         .isEqualTo("MR-POSITION-FOREIGN");
   }
 }

@@ -247,13 +247,4 @@ public final class TableColumns {
         || isBesideId(field)
         || isInside(maps, field);
   }
-
-  /**
-   * @deprecated use {@link #documentsMayContain}, which returns the same
-   */
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester")
-  public boolean mayOmit(String field) {
-    return documentsMayContain(field);
-  }
 }

@@ -28,6 +28,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -443,7 +444,7 @@ class DifferencesTest extends OrderTotals {
     try (Source source = opener.open(Optional.empty(), new StartFrom.Now(), CopyState.Edits.NONE)) {
       assertThat(ViewState.of(source)).extracting(ViewState::method).containsExactly("by group");
     }
-    assertThat(opener.check().findings()).allMatch(ViewOpener::describesWay);
+    assertThat(opener.check(Set.of()).findings()).allMatch(ViewOpener::describesWay);
   }
 
   @Test

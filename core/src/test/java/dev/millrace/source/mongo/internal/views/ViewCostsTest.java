@@ -14,6 +14,7 @@ import dev.millrace.testing.Origin;
 import dev.millrace.testing.SystemTest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.AfterEach;
@@ -169,7 +170,7 @@ class ViewCostsTest {
     MongoSourceOptions options =
         ViewTables.options(origin.database(), List.of("v"), PrivateFields.NONE);
 
-    assertThat(new ViewOpener(options, Views.NONE, false).check().findings())
+    assertThat(new ViewOpener(options, Views.NONE, false).check(Set.of()).findings())
         .filteredOn(it -> it.code().equals("MR-VIEW-INDEX"))
         .hasSize(warnings);
   }
