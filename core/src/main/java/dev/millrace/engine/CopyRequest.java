@@ -26,11 +26,7 @@ public sealed interface CopyRequest {
    *     keep} preserves them, as they do in an automatic snapshot. False is the user's consent to
    *     delete them, and to empty a named table that a changed filter holds
    */
-  record Again(List<String> names, boolean keepsRows) implements CopyRequest {
-    public Again(List<String> names) {
-      this(names, true);
-    }
-  }
+  record Again(List<String> names, boolean keepsRows) implements CopyRequest {}
 
   /** Pauses snapshots while the stream continues. No names means all. */
   record Pause(List<String> names) implements CopyRequest {}

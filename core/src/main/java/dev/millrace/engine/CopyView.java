@@ -65,30 +65,6 @@ public record CopyView(
       boolean paused,
       boolean suspended,
       boolean hasSharedIds) {
-    public Collection(
-        Namespace namespace,
-        CollectionCopy.Status status,
-        String reason,
-        long copied,
-        long estimated,
-        int rangesComplete,
-        int ranges,
-        int reading,
-        boolean paused) {
-      this(
-          namespace,
-          status,
-          reason,
-          copied,
-          estimated,
-          rangesComplete,
-          ranges,
-          reading,
-          paused,
-          false,
-          false);
-    }
-
     /** Returns the cause and the remedy if the collection {@link #hasSharedIds}. */
     public Optional<String> sharedIdsAdvice() {
       return hasSharedIds

@@ -181,11 +181,7 @@ public sealed interface Change {
    * @param keepsRows whether all rows and dead letters must stay, because a setting such as {@code
    *     on_drop: keep} preserves rows whose documents no longer exist
    */
-  record Reset(Namespace namespace, Generation generation, boolean keepsRows) implements Change {
-    public Reset(Namespace namespace, Generation generation) {
-      this(namespace, generation, false);
-    }
-  }
+  record Reset(Namespace namespace, Generation generation, boolean keepsRows) implements Change {}
 
   /**
    * The <em>sweep</em>: the snapshot is complete, and the target must remove the rows that are
@@ -201,11 +197,7 @@ public sealed interface Change {
    * @param keepsRows whether all rows and dead letters must stay, because a setting such as {@code
    *     on_drop: keep} preserves rows whose documents no longer exist
    */
-  record Swept(Namespace namespace, Generation generation, boolean keepsRows) implements Change {
-    public Swept(Namespace namespace, Generation generation) {
-      this(namespace, generation, false);
-    }
-  }
+  record Swept(Namespace namespace, Generation generation, boolean keepsRows) implements Change {}
 
   /**
    * Publishes a {@link CommitPoint}, or announces that the target is no longer consistent. Each

@@ -71,10 +71,6 @@ public record ColumnOptions(
       Stream.concat(Stream.of(COLUMNS), ColumnRules.SETTINGS_WITHOUT_RELATED_TABLES.stream())
           .toList();
 
-  public ColumnOptions(Optional<Choice> chosen, boolean plainJson) {
-    this(chosen, plainJson, ColumnRules.USUAL);
-  }
-
   public ColumnOptions(Optional<Choice> chosen, boolean plainJson, ColumnRules rules) {
     this(chosen, plainJson, rules, DeclaredTypes.NONE);
   }

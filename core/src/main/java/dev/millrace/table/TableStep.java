@@ -146,11 +146,7 @@ public sealed interface TableStep {
    *     the setting {@code on_drop: keep}
    */
   record Rename(Namespace from, Namespace to, String version, boolean keepsRows)
-      implements TableStep {
-    public Rename(Namespace from, Namespace to, String version) {
-      this(from, to, version, false);
-    }
-  }
+      implements TableStep {}
 
   /** A database was dropped. */
   record DropDatabase(String database, String version) implements TableStep {}
@@ -162,11 +158,7 @@ public sealed interface TableStep {
    * @param keepsRows whether all rows and dead letters must stay, because the settings keep some
    *     rows whose documents no longer exist
    */
-  record Reset(Namespace namespace, String version, boolean keepsRows) implements TableStep {
-    public Reset(Namespace namespace, String version) {
-      this(namespace, version, false);
-    }
-  }
+  record Reset(Namespace namespace, String version, boolean keepsRows) implements TableStep {}
 
   /**
    * A snapshot is complete. Rows with an older version than this belong to deleted documents, and
@@ -175,11 +167,7 @@ public sealed interface TableStep {
    * @param keepsRows whether all rows and dead letters must stay, because the settings keep some
    *     rows whose documents no longer exist
    */
-  record Sweep(Namespace namespace, String version, boolean keepsRows) implements TableStep {
-    public Sweep(Namespace namespace, String version) {
-      this(namespace, version, false);
-    }
-  }
+  record Sweep(Namespace namespace, String version, boolean keepsRows) implements TableStep {}
 
   /** Stores a commit point. */
   record Commit(CommitPoint point) implements TableStep {}

@@ -38,18 +38,7 @@ public interface Cutover extends AutoCloseable {
       Supplier<Set<Namespace>> names,
       Predicate<Namespace> includes,
       BiFunction<Namespace, RawValue, RawValue> hiding,
-      Supplier<Patterns> patterns) {
-    /**
-     * Creates an instance without patterns. Replication back to the source then follows only the
-     * collections that have moved.
-     */
-    public Followed(
-        Supplier<Set<Namespace>> names,
-        Predicate<Namespace> includes,
-        BiFunction<Namespace, RawValue, RawValue> hiding) {
-      this(names, includes, hiding, () -> new Patterns(List.of(), List.of()));
-    }
-  }
+      Supplier<Patterns> patterns) {}
 
   /** Names and patterns of the form {@code database.collection}. */
   record Patterns(List<String> included, List<String> excluded) {}

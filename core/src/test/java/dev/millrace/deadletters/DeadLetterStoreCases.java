@@ -15,6 +15,7 @@ import dev.millrace.model.Term;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
 import dev.millrace.testing.Changes;
+import dev.millrace.testing.SnapshotMarkers;
 import dev.millrace.testing.SystemTest;
 import java.util.ArrayList;
 import java.util.List;
@@ -264,7 +265,7 @@ public abstract class DeadLetterStoreCases {
     Sink sink = sink();
     deliver(sink, bad(ORDERS, 1), bad(ORDERS, 2));
     Generation snapshot = source.generation();
-    deliver(sink, new Change.Reset(ORDERS, snapshot));
+    deliver(sink, SnapshotMarkers.reset(ORDERS, snapshot));
 
     Parcel parcel = sink.newParcel();
     parcel.add(source.read(ORDERS, doc(new BsonInt32(1), "bad"), snapshot));
@@ -273,7 +274,7 @@ public abstract class DeadLetterStoreCases {
     parcel.add(stillBad(2));
     parcel.add(source.read(ORDERS, doc(new BsonInt32(2), "bad"), snapshot));
     parcel.send(source.checkpoint(TERM).with(CopyState.NEW)).await();
-    deliver(sink, new Change.Swept(ORDERS, snapshot));
+    deliver(sink, SnapshotMarkers.swept(ORDERS, snapshot));
 
     assertThat(box().count(DeadLetterFilter.ALL)).isEqualTo(2);
   }

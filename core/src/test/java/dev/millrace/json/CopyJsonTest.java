@@ -81,13 +81,13 @@ class CopyJsonTest {
 
   @Test
   void writesTheKindOfEveryMark() {
-    assertThat(written(out -> CopyJson.write(new Change.Reset(ORDERS, GENERATION), JsonMode.RELAXED, out)))
+    assertThat(written(out -> CopyJson.write(new Change.Reset(ORDERS, GENERATION, false), JsonMode.RELAXED, out)))
         .isEqualTo(
             """
             {"operationType": "reset", "ns": {"db": "shop", "coll": "or\\"ders"}, \
             "generation": "82AA-1", "since": {"$timestamp": {"t": 7, "i": 3}}}\
             """);
-    assertThat(written(out -> CopyJson.write(new Change.Swept(ORDERS, GENERATION), out)))
+    assertThat(written(out -> CopyJson.write(new Change.Swept(ORDERS, GENERATION, false), out)))
         .isEqualTo(
             """
             {"operationType": "swept", "ns": {"db": "shop", "coll": "or\\"ders"}, \

@@ -201,9 +201,9 @@ public abstract class CopyContractTest extends ProgressContractTest {
         source.update(ORDERS, doc(2, "c")),
         source.read(ORDERS, doc(1, "d"), first),
         new Change.Committed(lost),
-        new Change.Reset(ITEMS, first),
+        SnapshotMarkers.reset(ITEMS, first),
         source.read(ITEMS, doc(8, "e"), first),
-        new Change.Swept(ITEMS, first),
+        SnapshotMarkers.swept(ITEMS, first),
         source.insert(ITEMS, doc(9, "f")),
         source.delete(ORDERS, id(1)),
         source.insert(ORDERS, doc(3, "g")));

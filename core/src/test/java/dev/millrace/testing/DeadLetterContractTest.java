@@ -106,9 +106,9 @@ public abstract class DeadLetterContractTest extends RejectionFixture {
     Generation next = source.generation();
     source.highWater();
     deliver(
-        new Change.Reset(ORDERS, next),
+        SnapshotMarkers.reset(ORDERS, next),
         source.read(ORDERS, doc(2, "bad"), next),
-        new Change.Swept(ORDERS, next));
+        SnapshotMarkers.swept(ORDERS, next));
     assertLetters("orders 2 " + code());
   }
 
@@ -120,11 +120,11 @@ public abstract class DeadLetterContractTest extends RejectionFixture {
     deliver(source.update(ORDERS, doc(1, "bad")), source.update(ORDERS, doc(4, "bad")));
     Generation next = next();
     deliver(
-        new Change.Reset(ORDERS, next),
+        SnapshotMarkers.reset(ORDERS, next),
         source.read(ORDERS, doc(1, "bad"), next),
         source.update(ORDERS, doc(2, "bad")),
         source.read(ORDERS, doc(3, "a"), next),
-        new Change.Swept(ORDERS, next));
+        SnapshotMarkers.swept(ORDERS, next));
     assertThat(documents(ORDERS)).containsExactly("1 a", "2 a", "3 a");
     assertLetters("orders 1 " + code(), "orders 2 " + code());
   }
@@ -133,9 +133,9 @@ public abstract class DeadLetterContractTest extends RejectionFixture {
   void removesTheRowOfARejectedDocumentThatARestartedSnapshotLacks() {
     deliver(source.insert(ORDERS, doc(1, "a")));
     Generation broken = next();
-    deliver(new Change.Reset(ORDERS, broken), source.read(ORDERS, doc(1, "bad"), broken));
+    deliver(SnapshotMarkers.reset(ORDERS, broken), source.read(ORDERS, doc(1, "bad"), broken));
     Generation next = next();
-    deliver(new Change.Reset(ORDERS, next), new Change.Swept(ORDERS, next));
+    deliver(SnapshotMarkers.reset(ORDERS, next), SnapshotMarkers.swept(ORDERS, next));
     assertThat(documents(ORDERS)).isEmpty();
     assertLetters();
   }

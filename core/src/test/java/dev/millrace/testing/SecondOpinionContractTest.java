@@ -42,7 +42,7 @@ public abstract class SecondOpinionContractTest extends SweepContractTest {
   private Generation snapshotOf(Sink sink, int... ids) {
     source.highWater();
     Generation next = source.generation();
-    deliverCopy(sink, COPYING, new Change.Reset(ORDERS, next));
+    deliverCopy(sink, COPYING, SnapshotMarkers.reset(ORDERS, next));
     for (int id : ids) {
       deliverCopy(sink, COPYING, source.read(ORDERS, doc(id, "b"), next));
     }
@@ -54,7 +54,7 @@ public abstract class SecondOpinionContractTest extends SweepContractTest {
     SourceIds documents = new SourceIds().has(1, 2);
     Sink sink = filledFrom(documents);
 
-    deliverCopy(sink, COPYING, new Change.Swept(ORDERS, snapshotOf(sink, 1)));
+    deliverCopy(sink, COPYING, SnapshotMarkers.swept(ORDERS, snapshotOf(sink, 1)));
 
     assertHolds(ORDERS, doc(1, "b"), doc(2, "a"), doc(3, "a"));
     sink.close();
@@ -63,7 +63,7 @@ public abstract class SecondOpinionContractTest extends SweepContractTest {
     assertThat(Reason.decode(again.suspended().get(ORDERS)).root().kind())
         .isEqualTo(Reason.Kind.SWEEP_REFUSED);
 
-    deliverCopy(again, COPYING, new Change.Swept(ORDERS, snapshotOf(again, 1, 2)));
+    deliverCopy(again, COPYING, SnapshotMarkers.swept(ORDERS, snapshotOf(again, 1, 2)));
 
     assertHolds(ORDERS, doc(1, "b"), doc(2, "b"));
     assertThat(again.suspended()).isEmpty();
@@ -75,7 +75,7 @@ public abstract class SecondOpinionContractTest extends SweepContractTest {
     Generation right = snapshotOf(sink, 1, 2, 3);
 
     Generation anHourLate = new Generation(right.id(), right.since() + (3_600L << 32));
-    deliverCopy(sink, COPYING, new Change.Swept(ORDERS, anHourLate));
+    deliverCopy(sink, COPYING, SnapshotMarkers.swept(ORDERS, anHourLate));
 
     assertHolds(ORDERS, doc(1, "b"), doc(2, "b"), doc(3, "b"));
   }
@@ -84,7 +84,7 @@ public abstract class SecondOpinionContractTest extends SweepContractTest {
   void deletesOnlyConfirmedRowsIfTheSourceCannotTellWhenADocumentWasInserted() {
     Sink sink = filledFrom(new SourceIds().has(1).insertedMeanwhile(2).withoutHistory());
 
-    deliverCopy(sink, COPYING, new Change.Swept(ORDERS, snapshotOf(sink, 1)));
+    deliverCopy(sink, COPYING, SnapshotMarkers.swept(ORDERS, snapshotOf(sink, 1)));
 
     assertHolds(ORDERS, doc(1, "b"), doc(2, "a"));
     assertThat(sink.suspended()).isEmpty();
@@ -100,7 +100,7 @@ public abstract class SecondOpinionContractTest extends SweepContractTest {
           }
         };
     Sink sink = filledFrom(away);
-    Change.Swept end = new Change.Swept(ORDERS, snapshotOf(sink, 1));
+    Change.Swept end = SnapshotMarkers.swept(ORDERS, snapshotOf(sink, 1));
 
     assertThatThrownBy(() -> deliverCopy(sink, COPYING, end)).hasMessageContaining("is away");
 

@@ -118,15 +118,15 @@ public abstract class SuspendedCollectionContractTest extends RejectionFixture {
   void writesACollectionAgainFromItsNextSnapshotOn() {
     Change inserted = source.insert(ORDERS, doc(2, "gone meanwhile"));
     deliver(inserted, source.delete(ORDERS, new BsonInt32(1)));
-    deliver(new Change.Reset(ORDERS, next()));
+    deliver(SnapshotMarkers.reset(ORDERS, next()));
     deliver(source.insert(ORDERS, doc(3, "c")));
     assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
 
     repairOrders();
     Generation generation = next();
-    deliver(new Change.Reset(ORDERS, generation));
+    deliver(SnapshotMarkers.reset(ORDERS, generation));
     deliver(source.read(ORDERS, doc(3, "c"), generation));
-    deliver(new Change.Swept(ORDERS, generation), source.insert(ORDERS, doc(4, "d")));
+    deliver(SnapshotMarkers.swept(ORDERS, generation), source.insert(ORDERS, doc(4, "d")));
     assertThat(sink.suspended()).isEmpty();
     assertThat(documents(ORDERS)).containsExactly("3 c", "4 d");
   }
@@ -136,7 +136,7 @@ public abstract class SuspendedCollectionContractTest extends RejectionFixture {
     Generation before = source.generation();
     deliver(source.update(ORDERS, doc(1, "b")));
     repairOrders();
-    deliver(new Change.Reset(ORDERS, before));
+    deliver(SnapshotMarkers.reset(ORDERS, before));
     deliver(source.read(ORDERS, doc(1, "b"), before));
     assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
     assertThat(documents(ORDERS)).containsExactly("1 a");
@@ -172,9 +172,9 @@ public abstract class SuspendedCollectionContractTest extends RejectionFixture {
     freeNameOfSales();
     Generation generation = next();
     deliver(
-        new Change.Reset(SALES, generation),
+        SnapshotMarkers.reset(SALES, generation),
         source.read(SALES, doc(7, "a"), generation),
-        new Change.Swept(SALES, generation));
+        SnapshotMarkers.swept(SALES, generation));
     assertThat(documents(SALES)).containsExactly("7 a");
   }
 

@@ -17,7 +17,7 @@ public abstract class SweepContractTest extends CopyContractTest {
   /** Begins a new copy of a collection, and delivers that. */
   private Generation resetOrders(Sink sink) {
     Generation next = source.generation();
-    deliverCopy(sink, COPYING, new Change.Reset(ORDERS, next));
+    deliverCopy(sink, COPYING, SnapshotMarkers.reset(ORDERS, next));
     return next;
   }
 
@@ -41,7 +41,7 @@ public abstract class SweepContractTest extends CopyContractTest {
         source.update(ORDERS, doc(2, "b")),
         source.insert(ORDERS, doc(6, "b")));
     deliverCopy(sink, COPYING, source.read(ORDERS, doc(4, "b"), next));
-    deliverCopy(sink, COPYING, new Change.Swept(ORDERS, next));
+    deliverCopy(sink, COPYING, SnapshotMarkers.swept(ORDERS, next));
     assertHolds(ORDERS, doc(1, "b"), doc(2, "b"), doc(4, "b"), doc(6, "b"));
     assertHolds(ITEMS, doc(3, "a"));
   }
@@ -58,11 +58,11 @@ public abstract class SweepContractTest extends CopyContractTest {
     deliverCopy(sink, COPYING, source.malformedRead(ORDERS, next));
     sink.close();
     Sink again = started();
-    deliverCopy(again, COPYING, new Change.Swept(ORDERS, next));
+    deliverCopy(again, COPYING, SnapshotMarkers.swept(ORDERS, next));
     assertHolds(ORDERS, accepted);
 
     source.highWater();
-    deliverCopy(again, COPYING, new Change.Swept(ORDERS, resetOrders(again)));
+    deliverCopy(again, COPYING, SnapshotMarkers.swept(ORDERS, resetOrders(again)));
     assertHolds(ORDERS);
     assertThat(again.deadLetters()).isZero();
   }
@@ -98,10 +98,10 @@ public abstract class SweepContractTest extends CopyContractTest {
         sink,
         COPYING,
         late,
-        new Change.Reset(ORDERS, next),
+        SnapshotMarkers.reset(ORDERS, next),
         source.read(ORDERS, doc(1, "b"), next),
         source.insert(ORDERS, doc(4, "b")),
-        new Change.Swept(ORDERS, next),
+        SnapshotMarkers.swept(ORDERS, next),
         source.insert(ORDERS, doc(5, "b")));
     assertHolds(ORDERS, doc(1, "b"), doc(4, "b"), doc(5, "b"));
     assertHolds(ITEMS, doc(1, "a"));
@@ -111,7 +111,7 @@ public abstract class SweepContractTest extends CopyContractTest {
   void acceptsANewSnapshotOfAnUnknownCollection() {
     Sink sink = started();
     Generation next = source.generation();
-    deliverCopy(sink, COPYING, new Change.Reset(ORDERS, next), new Change.Swept(ORDERS, next));
+    deliverCopy(sink, COPYING, SnapshotMarkers.reset(ORDERS, next), SnapshotMarkers.swept(ORDERS, next));
     assertHolds(ORDERS);
     deliverCopy(sink, COPYING, source.read(ORDERS, doc(1, "a"), next));
     assertHolds(ORDERS, doc(1, "a"));
@@ -136,7 +136,7 @@ public abstract class SweepContractTest extends CopyContractTest {
       assertHolds(ORDERS);
       deliverCopy(sink, COPYING, copied);
     }
-    deliverCopy(sink, COPYING, new Change.Swept(ORDERS, next));
+    deliverCopy(sink, COPYING, SnapshotMarkers.swept(ORDERS, next));
     assertHolds(ORDERS, doc(2, "b"), doc(3, "b"));
     assertHolds(ITEMS, doc(1, "a"));
   }
@@ -162,9 +162,9 @@ public abstract class SweepContractTest extends CopyContractTest {
         source.insert(ORDERS, doc(5, "b")),
         source.delete(ORDERS, id(3)),
         source.read(ORDERS, doc(6, "b"), next));
-    deliverCopy(sink, COPYING, new Change.Swept(ORDERS, next));
+    deliverCopy(sink, COPYING, SnapshotMarkers.swept(ORDERS, next));
     assertHolds(ORDERS, doc(2, "b"), doc(5, "b"), doc(6, "b"));
-    deliverCopy(sink, COPYING, source.insert(ORDERS, doc(7, "c")), new Change.Swept(ORDERS, next));
+    deliverCopy(sink, COPYING, source.insert(ORDERS, doc(7, "c")), SnapshotMarkers.swept(ORDERS, next));
     assertHolds(ORDERS, doc(2, "b"), doc(5, "b"), doc(6, "b"), doc(7, "c"));
   }
 
@@ -181,7 +181,7 @@ public abstract class SweepContractTest extends CopyContractTest {
         source.insert(ORDERS, doc(4, "b")));
     Generation next = resetOrders(sink);
     deliverCopy(sink, COPYING, source.read(ORDERS, doc(3, "c"), next));
-    deliverCopy(sink, COPYING, new Change.Swept(ORDERS, next));
+    deliverCopy(sink, COPYING, SnapshotMarkers.swept(ORDERS, next));
     assertHolds(ORDERS, doc(3, "c"));
   }
 
@@ -199,7 +199,7 @@ public abstract class SweepContractTest extends CopyContractTest {
     sink.close();
     Sink again = started();
     deliverCopy(again, COPYING, source.insert(ORDERS, doc(3, "b")));
-    deliverCopy(again, COPYING, new Change.Swept(ORDERS, next));
+    deliverCopy(again, COPYING, SnapshotMarkers.swept(ORDERS, next));
     assertHolds(ORDERS, doc(2, "b"), doc(3, "b"));
     assertHolds(ITEMS, doc(1, "a"));
   }

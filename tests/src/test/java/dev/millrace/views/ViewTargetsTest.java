@@ -116,7 +116,7 @@ class ViewTargetsTest extends ViewScenario {
 
   private void requestSnapshot() throws Exception {
     supervisor()
-        .request(new CopyRequest.Again(List.of("bills")))
+        .request(new CopyRequest.Again(List.of("bills"), false))
         .get(Patience.SECONDS, TimeUnit.SECONDS);
     awaitCommit();
   }

@@ -29,6 +29,7 @@ import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableView;
 import dev.millrace.testing.CopyStates;
 import dev.millrace.testing.Guards;
+import dev.millrace.testing.SnapshotMarkers;
 import dev.millrace.writer.batch.BatchSteps;
 import java.util.List;
 import java.util.Map;
@@ -298,7 +299,7 @@ class StorageSinkTest extends StorageContractTest {
       // What the guard makes of the first snapshot of a seized table.
       Change.Dropped seizure = source.drop(ITEMS);
       Generation snapshot = new Generation("first", seizure.event().clusterTime());
-      deliverCopy(sink, CopyState.NEW, seizure, new Change.Reset(ITEMS, snapshot));
+      deliverCopy(sink, CopyState.NEW, seizure, SnapshotMarkers.reset(ITEMS, snapshot));
     } finally {
       logger.detachAppender(log);
       logger.setLevel(null);

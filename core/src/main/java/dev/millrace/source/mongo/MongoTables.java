@@ -66,14 +66,9 @@ public final class MongoTables implements Tables {
   private final DocumentReads reads;
   private volatile @Nullable ServerFacts facts;
 
-  /** Reads from the primary. Connects on first use. */
-  public MongoTables(String uri) {
-    this(uri, Secondaries.NONE);
-  }
-
   /**
    * Reads documents from secondaries if {@code secondaries} enables that for snapshots, and
-   * otherwise from the primary.
+   * otherwise from the primary. Connects on first use.
    */
   public MongoTables(String uri, Secondaries secondaries) {
     this.uri = uri;

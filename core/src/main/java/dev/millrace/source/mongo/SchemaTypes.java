@@ -95,12 +95,8 @@ public final class SchemaTypes implements DeclaredTypes {
   /**
    * @param delivered the operations that reach the target. They can be fewer than those of {@code
    *     source}, which also has the operations that the engine needs for snapshots.
+   * @param scans when the pipeline scans. One that may scan has no use for post-images.
    */
-  public SchemaTypes(MongoSourceOptions source, Set<Operation> delivered) {
-    this(source, delivered, Scanning.When.NEVER);
-  }
-
-  /** For a pipeline that may scan, which has no use for post-images. */
   public SchemaTypes(MongoSourceOptions source, Set<Operation> delivered, Scanning.When scans) {
     this(source, delivered, scans, System::nanoTime);
   }

@@ -30,9 +30,9 @@ class StepGuardTest {
   private static final Namespace ORDERS = new Namespace("shop", "orders");
   private static final Namespace SALES = new Namespace("shop", "sales");
   private static final UUID ID = UUID.randomUUID();
-  private static final TableStep RESET = new TableStep.Reset(ORDERS, "1");
+  private static final TableStep RESET = new TableStep.Reset(ORDERS, "1", false);
   private static final TableStep DROP = new TableStep.Drop(ORDERS, "1");
-  private static final TableStep RENAME = new TableStep.Rename(ORDERS, SALES, "1");
+  private static final TableStep RENAME = new TableStep.Rename(ORDERS, SALES, "1", false);
 
   private final Map<String, Writer> writers = new HashMap<>();
   private final Map<String, Claim> claims = new HashMap<>();
@@ -138,7 +138,7 @@ class StepGuardTest {
 
     assertThat(guard.admit(List.of(new TableStep.Create(temporary)), having(temporary))).isEmpty();
     guard.committed();
-    assertThat(guard.admit(List.of(new TableStep.Rename(temporary, SALES, "1")), having(SALES)))
+    assertThat(guard.admit(List.of(new TableStep.Rename(temporary, SALES, "1", false)), having(SALES)))
         .isEmpty();
     guard.committed();
 

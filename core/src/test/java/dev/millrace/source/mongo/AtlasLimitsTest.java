@@ -16,6 +16,7 @@ import dev.millrace.model.Finding.Level;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.PreImage;
+import dev.millrace.source.Secondaries;
 import dev.millrace.source.Source;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.source.mongo.internal.protocol.NameFilter;
@@ -170,7 +171,7 @@ class AtlasLimitsTest {
   @Test
   void listsTheDatabasesWithoutTheOptionThatIsRefused() {
     refuse(doc("{times: 1}"), "", "listDatabases");
-    try (MongoTables tables = new MongoTables(servers.uri())) {
+    try (MongoTables tables = new MongoTables(servers.uri(), Secondaries.NONE)) {
       assertThat(tables.databases(Optional.empty())).contains("shop");
     }
   }

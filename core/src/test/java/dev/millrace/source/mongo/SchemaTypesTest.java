@@ -14,6 +14,7 @@ import dev.millrace.model.RawValue;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
 import dev.millrace.source.PrivateFields;
+import dev.millrace.source.Scanning;
 import dev.millrace.source.Subset;
 import dev.millrace.source.mongo.internal.connection.MongoClients;
 import dev.millrace.table.ColumnType;
@@ -215,7 +216,7 @@ class SchemaTypesTest {
   @CsvSource({"DELETE,true", "DROP,true", "RENAME,true", "CREATE,false"})
   void knowsWhetherATargetKeepsRows(Operation omitted, boolean keeps) {
     try (SchemaTypes types =
-        new SchemaTypes(options(Lab.mongo().uri()), EnumSet.complementOf(EnumSet.of(omitted)))) {
+        new SchemaTypes(options(Lab.mongo().uri()), EnumSet.complementOf(EnumSet.of(omitted)), Scanning.When.NEVER)) {
       assertThat(types.omitsDeletes()).isEqualTo(keeps);
     }
   }

@@ -3,7 +3,6 @@ package dev.millrace.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.millrace.model.Change;
 import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
@@ -13,6 +12,7 @@ import dev.millrace.table.FieldRules;
 import dev.millrace.table.MissingPart;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableView;
+import dev.millrace.testing.SnapshotMarkers;
 import java.util.List;
 import java.util.Map;
 import org.bson.BsonDocument;
@@ -173,7 +173,7 @@ public abstract class ChildTableCases extends ColumnFixture {
     assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
     Generation snapshot = source.generation();
     deliver(
-        new Change.Reset(ORDERS, snapshot),
+        SnapshotMarkers.reset(ORDERS, snapshot),
         source.read(
             ORDERS, BsonDocument.parse("{_id: 'a', items: [{sku: 'x', price: 5}]}"), snapshot),
         order("{_id: 'b', items: [{sku: 'y', price: 6}]}"));

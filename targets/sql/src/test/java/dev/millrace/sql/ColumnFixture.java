@@ -18,6 +18,7 @@ import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
 import dev.millrace.testing.Changes;
+import dev.millrace.testing.SnapshotMarkers;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,9 +92,9 @@ public abstract class ColumnFixture {
   /** A complete snapshot that finds these orders. */
   protected final void snapshot(String... orders) {
     Generation snapshot = source.generation();
-    deliver(new Change.Reset(ORDERS, snapshot));
+    deliver(SnapshotMarkers.reset(ORDERS, snapshot));
     deliver(Stream.of(orders).map(this::order).toArray(Change[]::new));
-    deliver(new Change.Swept(ORDERS, snapshot));
+    deliver(SnapshotMarkers.swept(ORDERS, snapshot));
   }
 
   protected final void restart(TableOptions options) {

@@ -2,7 +2,6 @@ package dev.millrace.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.model.Change;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.ColumnRules;
@@ -10,6 +9,7 @@ import dev.millrace.table.ColumnType;
 import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.FieldRules;
 import dev.millrace.table.TableOptions;
+import dev.millrace.testing.SnapshotMarkers;
 import java.util.List;
 import java.util.Map;
 import org.bson.BsonDocument;
@@ -52,7 +52,7 @@ public abstract class ColumnRuleCases extends ColumnFixture {
     assertSame(options, "a", BsonDocument.parse(ORDER));
     close();
     open(flat(5));
-    deliver(new Change.Reset(ORDERS, source.generation()));
+    deliver(SnapshotMarkers.reset(ORDERS, source.generation()));
     deliver(order("{_id: 'b', address: {geo: {lat: 5}}}"), order("{_id: 'c', address: 'none'}"));
     assertThat(lines("SELECT id, address__geo__lat, address FROM orders ORDER BY id"))
         .containsExactly("a|null|null", "b|5|null", "c|null|none");

@@ -14,6 +14,7 @@ import dev.millrace.sink.Sink;
 import dev.millrace.table.TableName;
 import dev.millrace.table.TableOptions;
 import dev.millrace.testing.DeadLetterContractTest;
+import dev.millrace.testing.SnapshotMarkers;
 import java.util.List;
 import java.util.Map;
 import org.bson.BsonDocument;
@@ -142,9 +143,9 @@ public abstract class DeadLetterCases extends DeadLetterContractTest {
   void keepsTheRowOfADeadLetterThatIsDiscardedDuringASnapshot() {
     deliver(source.insert(ORDERS, doc(1, "good")));
     Generation next = next();
-    deliver(new Change.Reset(ORDERS, next), source.read(ORDERS, doc(1, "bad"), next));
+    deliver(SnapshotMarkers.reset(ORDERS, next), source.read(ORDERS, doc(1, "bad"), next));
     reading().execute("DELETE FROM millrace_dead_letters");
-    deliver(new Change.Swept(ORDERS, next));
+    deliver(SnapshotMarkers.swept(ORDERS, next));
     assertThat(documents(ORDERS)).containsExactly("1 good");
   }
 

@@ -9,6 +9,7 @@ import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.MissingValues;
 import dev.millrace.table.TableOptions;
+import dev.millrace.testing.SnapshotMarkers;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -461,10 +462,10 @@ public abstract class DeclaredColumnCases extends ColumnFixture {
     Generation snapshot = source.generation();
     deliver(
         rename,
-        new Change.Reset(ORDERS, snapshot),
+        SnapshotMarkers.reset(ORDERS, snapshot),
         order("{_id: 1, email: 'x'}"),
         order("{_id: 2}"),
-        new Change.Swept(ORDERS, snapshot));
+        SnapshotMarkers.swept(ORDERS, snapshot));
 
     assertThat(lines("SELECT id, email, owner FROM orders ORDER BY id"))
         .containsExactly("1|x|of 1", "2|null|of 2");

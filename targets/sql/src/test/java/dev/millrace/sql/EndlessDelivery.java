@@ -15,6 +15,7 @@ import dev.millrace.sink.Delivery;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
 import dev.millrace.table.ColumnOptions;
+import dev.millrace.table.ColumnRules;
 import dev.millrace.table.TableOptions;
 import dev.millrace.testing.Changes;
 import dev.millrace.testing.Repeats;
@@ -49,7 +50,7 @@ public final class EndlessDelivery {
   /** How tables are written if they have columns as {@link ColumnOptions.Choice} names it. */
   public static TableOptions tables(String columns) {
     return TableOptions.USUAL.with(
-        new ColumnOptions(Optional.of(ColumnOptions.Choice.valueOf(columns)), true));
+        new ColumnOptions(Optional.of(ColumnOptions.Choice.valueOf(columns)), true, ColumnRules.USUAL));
   }
 
   /** Returns when it failed. */

@@ -11,6 +11,7 @@ import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
 import dev.millrace.table.TableOptions;
 import dev.millrace.testing.Changes;
+import dev.millrace.testing.SnapshotMarkers;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonDocument;
@@ -66,9 +67,9 @@ public abstract class ExistingRowsCases {
   private void snapshot() {
     Generation next = source.generation();
     deliver(
-        new Change.Reset(ORDERS, next),
+        SnapshotMarkers.reset(ORDERS, next),
         source.read(ORDERS, new BsonDocument("_id", new BsonInt32(1)), next),
-        new Change.Swept(ORDERS, next));
+        SnapshotMarkers.swept(ORDERS, next));
     assertThat(ids("orders")).containsExactly("1");
   }
 

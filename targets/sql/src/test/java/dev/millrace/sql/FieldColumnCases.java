@@ -8,6 +8,7 @@ import dev.millrace.lab.EdgeValues;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.ColumnOptions;
+import dev.millrace.table.ColumnRules;
 import dev.millrace.table.TableName;
 import dev.millrace.table.TableOptions;
 import java.time.Instant;
@@ -244,7 +245,7 @@ public abstract class FieldColumnCases extends ColumnFixture {
     assertThat(columns()).containsExactly("id", "document", "version");
     assertThat(lines("SELECT document FROM customers")).containsExactly("{\"_id\": 1}");
     close();
-    assertThatThrownBy(() -> open(new ColumnOptions(Optional.of(ColumnOptions.Choice.TYPED), true)))
+    assertThatThrownBy(() -> open(new ColumnOptions(Optional.of(ColumnOptions.Choice.TYPED), true, ColumnRules.USUAL)))
         .isInstanceOf(MillraceException.class)
         .hasMessageContaining(place().dialect().code("COLUMNS"));
   }
@@ -253,7 +254,7 @@ public abstract class FieldColumnCases extends ColumnFixture {
   void writesExtendedJsonIfConfigured() {
     open(
         new TableOptions(JsonMode.CANONICAL, TableName.OF_COLLECTION, false, false)
-            .with(new ColumnOptions(Optional.empty(), false)));
+            .with(new ColumnOptions(Optional.empty(), false, ColumnRules.USUAL)));
     deliver(order("{_id: 'a', total: 5}"));
     assertThat(lines("SELECT total FROM orders WHERE CAST(document AS TEXT) LIKE '%$numberInt%'"))
         .containsExactly("5");

@@ -3,12 +3,12 @@ package dev.millrace.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.millrace.model.Change;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
 import dev.millrace.testing.Repeats;
+import dev.millrace.testing.SnapshotMarkers;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -94,10 +94,10 @@ public abstract class OlderTableCases extends SqlFixture {
     deliver(sink, source.insert(ORDERS, doc(1, "a")), source.insert(ITEMS, doc(1, "a")));
     assertThat(lines(ROWS)).containsExactly("1|a", "7|ghost");
     Generation next = source.generation();
-    deliver(sink, new Change.Reset(ORDERS, next));
+    deliver(sink, SnapshotMarkers.reset(ORDERS, next));
     assertThat(lines(ROWS)).isEmpty();
     deliver(sink, source.read(ORDERS, doc(2, "b"), next), source.read(ORDERS, doc(3, "b"), next));
-    deliver(sink, new Change.Swept(ORDERS, next), new Change.Swept(ITEMS, next));
+    deliver(sink, SnapshotMarkers.swept(ORDERS, next), SnapshotMarkers.swept(ITEMS, next));
     assertThat(lines(ROWS)).containsExactly("2|b", "3|b");
     assertHolds(ITEMS, doc(1, "a"));
   }
@@ -140,11 +140,11 @@ public abstract class OlderTableCases extends SqlFixture {
     Generation next = source.generation();
     deliver(
         again,
-        new Change.Reset(ORDERS, next),
+        SnapshotMarkers.reset(ORDERS, next),
         source.read(ORDERS, doc(1, "b"), next),
         source.delete(ORDERS, id(2)));
     assertHolds(ORDERS, doc(1, "b"), doc(3, "a"));
-    deliver(again, new Change.Swept(ORDERS, next));
+    deliver(again, SnapshotMarkers.swept(ORDERS, next));
     assertHolds(ORDERS, doc(1, "b"));
   }
 }

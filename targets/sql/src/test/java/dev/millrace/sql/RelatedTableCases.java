@@ -16,6 +16,7 @@ import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableUpgrade.Part;
 import dev.millrace.testing.CopyStates;
+import dev.millrace.testing.SnapshotMarkers;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -241,7 +242,7 @@ public abstract class RelatedTableCases extends ColumnFixture {
     open(asText);
     Generation snapshot = source.generation();
     deliver(
-        new Change.Reset(ORDERS, snapshot),
+        SnapshotMarkers.reset(ORDERS, snapshot),
         source.read(ORDERS, BsonDocument.parse("{_id: {c: 1, p: 2}}"), snapshot),
         order("{_id: {c: 'x', p: 3}}"));
     assertThat(lines("SELECT c, p FROM orders ORDER BY p")).containsExactly("1|2", "x|3");
@@ -388,12 +389,12 @@ public abstract class RelatedTableCases extends ColumnFixture {
     Generation snapshot = source.generation();
     Change old =
         source.read(ORDERS, BsonDocument.parse("{_id: 'a', n: 1, items: [{sku: 'a1'}]}"), snapshot);
-    deliver(new Change.Reset(ORDERS, snapshot), order("{_id: 'a', n: 2, items: [{sku: 'a2'}]}"));
+    deliver(SnapshotMarkers.reset(ORDERS, snapshot), order("{_id: 'a', n: 2, items: [{sku: 'a2'}]}"));
     deliver(
         old,
         source.read(
             ORDERS, BsonDocument.parse("{_id: 'c', n: 1, items: [{sku: 'c1'}]}"), snapshot));
-    deliver(new Change.Swept(ORDERS, snapshot));
+    deliver(SnapshotMarkers.swept(ORDERS, snapshot));
     assertThat(lines("SELECT parent_id, sku FROM orders__items ORDER BY 1"))
         .containsExactly("a|a2", "c|c1");
     assertThat(lines("SELECT id, n FROM orders_history WHERE valid_to IS NULL ORDER BY 1"))

@@ -16,6 +16,7 @@ import dev.millrace.table.ColumnType;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
+import dev.millrace.testing.SnapshotMarkers;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -195,11 +196,11 @@ public abstract class RestCases extends ColumnFixture {
   void theFormatStaysAboveThoseOfOlderVersionsAroundASnapshot() {
     begin(REST);
     Generation snapshot = source.generation();
-    deliver(new Change.Reset(ORDERS, snapshot));
+    deliver(SnapshotMarkers.reset(ORDERS, snapshot));
     deliver(source.read(ORDERS, BsonDocument.parse(ORDER), snapshot));
     restart(REST);
     assertThat(lines("SELECT format FROM millrace_state")).containsExactly("5");
-    deliver(new Change.Swept(ORDERS, snapshot));
+    deliver(SnapshotMarkers.swept(ORDERS, snapshot));
     assertThat(lines("SELECT format FROM millrace_state")).containsExactly("4");
     assertDocuments("orders", "{}");
   }

@@ -7,6 +7,7 @@ import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
 import dev.millrace.testing.Repeats;
+import dev.millrace.testing.SnapshotMarkers;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonDocument;
@@ -82,9 +83,9 @@ public abstract class SoftDeletesCases extends SqlFixture {
     Generation next = source.generation();
     deliver(
         sink,
-        new Change.Reset(ORDERS, next),
+        SnapshotMarkers.reset(ORDERS, next),
         source.read(ORDERS, doc(1, "b"), next),
-        new Change.Swept(ORDERS, next));
+        SnapshotMarkers.swept(ORDERS, next));
     assertThat(lines(ROWS)).containsExactly("1|b|null", "2|a|" + when(), "3|a|" + when());
     assertThat(lines("SELECT version FROM orders WHERE id = '3'")).isEqualTo(deleted);
     deliver(sink, old);
@@ -183,13 +184,13 @@ public abstract class SoftDeletesCases extends SqlFixture {
     execute("INSERT INTO orders VALUES ('1', '{\"_id\": 1, \"value\": \"old\"}')");
     Sink sink = started();
     Generation next = source.generation();
-    deliver(sink, new Change.Reset(ORDERS, next));
+    deliver(sink, SnapshotMarkers.reset(ORDERS, next));
     assertThat(lines(ROWS)).containsExactly("1|old|" + when());
     deliver(
         sink,
         source.read(ORDERS, doc(1, "copied"), next),
         source.insert(ORDERS, doc(2, "a")),
-        new Change.Swept(ORDERS, next));
+        SnapshotMarkers.swept(ORDERS, next));
     deliver(sink, source.delete(ORDERS, id(2)));
     assertThat(lines(ROWS)).containsExactly("1|copied|null", "2|a|" + when());
     deliver(sink, source.drop(ORDERS));

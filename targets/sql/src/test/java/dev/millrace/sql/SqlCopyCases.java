@@ -19,6 +19,7 @@ import dev.millrace.sink.Sink;
 import dev.millrace.table.TableOptions;
 import dev.millrace.testing.Changes;
 import dev.millrace.testing.Repeats;
+import dev.millrace.testing.SnapshotMarkers;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -99,13 +100,13 @@ public abstract class SqlCopyCases {
     Change alone = source.read(ORDERS, doc(3, "copied"), generation);
     Change later = source.insert(ORDERS, doc(4, "event"));
     deliver(atTheTime, atTheTimeAndCopied);
-    deliver(new Change.Reset(ORDERS, generation));
+    deliver(SnapshotMarkers.reset(ORDERS, generation));
     deliver(read, alone, later);
     // Readers have what is to be swept until it is.
     assertThat(ids()).containsExactly("1", "2", "3", "4");
-    deliver(new Change.Swept(ORDERS, generation));
+    deliver(SnapshotMarkers.swept(ORDERS, generation));
     assertThat(ids()).containsExactly("2", "3", "4");
-    deliver(new Change.Swept(ORDERS, generation));
+    deliver(SnapshotMarkers.swept(ORDERS, generation));
     assertThat(ids()).containsExactly("2", "3", "4");
   }
 
@@ -120,14 +121,14 @@ public abstract class SqlCopyCases {
     deliver(source.read(ORDERS, doc(3, "copied"), generation));
     deliver(source.delete(ORDERS, new BsonInt32(4)));
     assertThat(ids()).containsExactly("1", "2", "3");
-    deliver(new Change.Swept(ORDERS, generation));
+    deliver(SnapshotMarkers.swept(ORDERS, generation));
     assertThat(ids()).containsExactly("3");
   }
 
   @Test
   void createsTheTableOfAnEmptyCollection() {
     Generation generation = source.generation();
-    deliver(new Change.Reset(ORDERS, generation), new Change.Swept(ORDERS, generation));
+    deliver(SnapshotMarkers.reset(ORDERS, generation), SnapshotMarkers.swept(ORDERS, generation));
     assertThat(ids()).isEmpty();
   }
 
@@ -182,7 +183,7 @@ public abstract class SqlCopyCases {
     Generation generation = source.generation();
     assertThatThrownBy(() ->
             deliver(
-                new Change.Swept(ORDERS, generation),
+                SnapshotMarkers.swept(ORDERS, generation),
                 new Change.Committed(new CommitPoint(source.time(), true, "", List.of())),
                 source.insert(new Namespace("shop", "items"), doc(1, "a"))))
         .isInstanceOf(MillraceException.class);

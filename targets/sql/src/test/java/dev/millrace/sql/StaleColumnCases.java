@@ -9,6 +9,7 @@ import dev.millrace.model.Change;
 import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.TableView;
+import dev.millrace.testing.SnapshotMarkers;
 import java.util.Map;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
@@ -255,8 +256,8 @@ public abstract class StaleColumnCases extends ColumnFixture {
     execute("CREATE UNIQUE INDEX one_card ON orders (card)");
     restart(settings(related).with(hiding("card")));
     Generation next = source.generation();
-    deliver(new Change.Reset(ORDERS, next), order("{_id: 2, card: '5000'}"));
-    deliver(order("{_id: 1, card: '5000'}"), new Change.Swept(ORDERS, next));
+    deliver(SnapshotMarkers.reset(ORDERS, next), order("{_id: 2, card: '5000'}"));
+    deliver(order("{_id: 1, card: '5000'}"), SnapshotMarkers.swept(ORDERS, next));
 
     assertThat(lines("SELECT parent_id FROM orders__items")).containsExactly("1");
     assertThat(lines("SELECT card FROM orders_history WHERE id = '1' AND valid_to IS NULL"))

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.lab.EdgeValues;
-import dev.millrace.model.Change;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Generation;
@@ -18,6 +17,7 @@ import dev.millrace.table.FieldRules;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableUpgrade.Part;
+import dev.millrace.testing.SnapshotMarkers;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -133,7 +133,7 @@ public abstract class TableUpgradeCases extends ColumnFixture {
     open(options);
     assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
     Generation snapshot = source.generation();
-    deliver(new Change.Reset(ORDERS, snapshot), order("{_id: 'b', total: 'many'}"));
+    deliver(SnapshotMarkers.reset(ORDERS, snapshot), order("{_id: 'b', total: 'many'}"));
     assertThat(lines("SELECT total FROM orders WHERE id = 'b'")).containsExactly("many");
     assertThat(lines("SELECT other FROM orders WHERE id = 'a'")).containsExactly("1");
     assertThat(

@@ -11,6 +11,7 @@ import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Parcel;
 import dev.millrace.table.TableOptions;
+import dev.millrace.testing.SnapshotMarkers;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -42,7 +43,7 @@ public abstract class UnchangedRowCases extends ColumnFixture {
   private Generation begin(String... found) {
     source.created(new Namespace("shop", "later"));
     Generation snapshot = source.generation();
-    deliver(new Change.Reset(ORDERS, snapshot));
+    deliver(SnapshotMarkers.reset(ORDERS, snapshot));
     read(snapshot, found);
     return snapshot;
   }
@@ -55,7 +56,7 @@ public abstract class UnchangedRowCases extends ColumnFixture {
   }
 
   private void sweep(Generation snapshot) {
-    deliver(new Change.Swept(ORDERS, snapshot));
+    deliver(SnapshotMarkers.swept(ORDERS, snapshot));
   }
 
   private List<String> ids() {
@@ -212,8 +213,8 @@ public abstract class UnchangedRowCases extends ColumnFixture {
 
     Parcel batch = sink.newParcel();
     for (Namespace other : List.of(filled, empty)) {
-      batch.add(new Change.Reset(other, snapshot));
-      batch.add(new Change.Swept(other, snapshot));
+      batch.add(SnapshotMarkers.reset(other, snapshot));
+      batch.add(SnapshotMarkers.swept(other, snapshot));
     }
     CopyState ordersPending =
         CopyState.NEW.with(Map.of(ORDERS, CollectionCopy.pending(null, snapshot, true)));

@@ -16,6 +16,7 @@ import dev.millrace.sink.Sink;
 import dev.millrace.table.TableName;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableView;
+import dev.millrace.testing.SnapshotMarkers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -156,9 +157,9 @@ class CrateDeadLettersTest extends CrateFixture {
     source.highWater();
     deliver(
         sink,
-        new Change.Reset(ORDERS, next),
+        SnapshotMarkers.reset(ORDERS, next),
         source.read(ORDERS, json("{_id: 2, n: 'x'}"), next),
-        new Change.Swept(ORDERS, next));
+        SnapshotMarkers.swept(ORDERS, next));
     assertThat(ids()).containsExactly("shop.orders 2");
   }
 

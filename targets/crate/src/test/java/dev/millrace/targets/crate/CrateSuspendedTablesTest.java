@@ -7,6 +7,7 @@ import dev.millrace.model.CommitPoint;
 import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
+import dev.millrace.testing.SnapshotMarkers;
 import dev.millrace.testing.SuspendedCollectionContractTest;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -79,13 +80,13 @@ class CrateSuspendedTablesTest extends SuspendedCollectionContractTest {
   void staysSuspendedAfterARestartUntilASnapshotIsComplete() {
     deliver(source.update(ORDERS, doc(1, "b")));
     repairOrders();
-    deliver(new Change.Reset(ORDERS, next()));
+    deliver(SnapshotMarkers.reset(ORDERS, next()));
     assertThat(sink.suspended()).isEmpty();
     reopen();
     assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
 
     Generation generation = next();
-    deliver(new Change.Reset(ORDERS, generation), new Change.Swept(ORDERS, generation));
+    deliver(SnapshotMarkers.reset(ORDERS, generation), SnapshotMarkers.swept(ORDERS, generation));
     reopen();
     assertThat(sink.suspended()).isEmpty();
   }

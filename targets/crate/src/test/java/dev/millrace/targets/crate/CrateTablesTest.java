@@ -20,6 +20,7 @@ import dev.millrace.targets.crate.tables.CrateTable;
 import dev.millrace.targets.crate.writing.CrateStorage;
 import dev.millrace.testing.Changes;
 import dev.millrace.testing.Patience;
+import dev.millrace.testing.SnapshotMarkers;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -114,9 +115,9 @@ class CrateTablesTest extends CrateFixture {
     Generation next = source.generation();
     deliver(
         sink,
-        new Change.Reset(ORDERS, next),
+        SnapshotMarkers.reset(ORDERS, next),
         source.read(ORDERS, doc(1, "b"), next),
-        new Change.Swept(ORDERS, next));
+        SnapshotMarkers.swept(ORDERS, next));
     assertHolds(ORDERS, doc(1, "b"));
   }
 
@@ -237,9 +238,9 @@ class CrateTablesTest extends CrateFixture {
     Generation next = source.generation();
     deliver(
         sink,
-        new Change.Reset(ORDERS, next),
+        SnapshotMarkers.reset(ORDERS, next),
         source.read(ORDERS, doc(1, "b"), next),
-        new Change.Swept(ORDERS, next));
+        SnapshotMarkers.swept(ORDERS, next));
     assertHolds(ORDERS, doc(1, "b"));
     assertThat(count("deleted_at IS NOT NULL")).isEqualTo("1");
   }
@@ -264,7 +265,7 @@ class CrateTablesTest extends CrateFixture {
                   address, Optional.empty(), version, CrateFailures.UNKNOWN, "unheard of", "{}"));
     }
     Sink sink = started();
-    deliver(sink, new Change.Reset(ORDERS, next), new Change.Swept(ORDERS, next));
+    deliver(sink, SnapshotMarkers.reset(ORDERS, next), SnapshotMarkers.swept(ORDERS, next));
     assertThat(count("true")).isEqualTo("1");
     assertHolds(ORDERS, doc(1, "a"));
     assertThat(sink.rejected()).containsOnlyKeys(ORDERS);

@@ -13,6 +13,7 @@ import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableView;
 import dev.millrace.targets.crate.client.CrateHttp;
 import dev.millrace.testing.Patience;
+import dev.millrace.testing.SnapshotMarkers;
 import dev.millrace.testing.SystemTest;
 import java.net.http.HttpClient;
 import java.util.HashMap;
@@ -155,7 +156,7 @@ class CrateUserTablesTest extends CrateFixture {
     assertThat(rows("orders", "oid", "true")).hasSize(softDeletes ? 4 : 2);
 
     Generation next = source.generation();
-    deliver(sink, new Change.Reset(ORDERS, next), reading(4, 1, 2), new Change.Swept(ORDERS, next));
+    deliver(sink, SnapshotMarkers.reset(ORDERS, next), reading(4, 1, 2), SnapshotMarkers.swept(ORDERS, next));
     assertThat(readings(live)).containsExactly("4 1 2");
     assertThat(sink.deadLetters()).isZero();
   }
@@ -209,9 +210,9 @@ class CrateUserTablesTest extends CrateFixture {
       deliver(
           sink,
           rename,
-          new Change.Reset(ORDERS, snapshot),
+          SnapshotMarkers.reset(ORDERS, snapshot),
           source.update(ORDERS, doc(1, "b")),
-          new Change.Swept(ORDERS, snapshot));
+          SnapshotMarkers.swept(ORDERS, snapshot));
     } else {
       deliver(sink, source.insert(out, doc(1, "b")), source.rename(out, ORDERS));
     }

@@ -7,6 +7,7 @@ import dev.millrace.model.Generation;
 import dev.millrace.table.TableView;
 import dev.millrace.targets.Trial;
 import dev.millrace.testing.GuardsData;
+import dev.millrace.testing.SnapshotMarkers;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -51,7 +52,7 @@ class IcebergOwnersTest extends LakeFixture {
         .contains("belongs to pipeline production");
 
     Generation next = source.generation();
-    commit(new Change.Reset(ORDERS, next), put(ORDERS, 2, "other"), new Change.Swept(ORDERS, next));
+    commit(SnapshotMarkers.reset(ORDERS, next), put(ORDERS, 2, "other"), SnapshotMarkers.swept(ORDERS, next));
     assertThat(sink.suspended().get(ORDERS)).contains("belongs to pipeline production");
     assertThat(lake.values("orders")).containsExactly("1 owner");
   }
@@ -81,7 +82,7 @@ class IcebergOwnersTest extends LakeFixture {
     startOwner();
     assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
     source.highWater();
-    commit(new Change.Reset(ORDERS, source.generation()));
+    commit(SnapshotMarkers.reset(ORDERS, source.generation()));
     assertThat(sink.suspended().get(ORDERS)).contains("belongs to pipeline shop");
     commit(source.drop(ORDERS));
     assertThat(lake.values("orders")).containsExactly("2 other");

@@ -10,7 +10,6 @@ import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.lab.EdgeValues;
 import dev.millrace.lab.Lab;
-import dev.millrace.model.Change;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Generation;
 import dev.millrace.model.RawValue;
@@ -22,6 +21,7 @@ import dev.millrace.targets.iceberg.settings.TableLayout;
 import dev.millrace.targets.iceberg.table.RowFormat;
 import dev.millrace.testing.LoggedWarnings;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SnapshotMarkers;
 import dev.millrace.testing.SystemTest;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -213,7 +213,7 @@ class IcebergTargetTest extends LakeFixture {
           .isEqualTo(Map.of(ORDERS, view.missingParts(ORDERS, RawValue.of(order))));
 
       Generation snapshot = source.generation();
-      commit(new Change.Reset(ORDERS, snapshot), source.read(ORDERS, order, snapshot));
+      commit(SnapshotMarkers.reset(ORDERS, snapshot), source.read(ORDERS, order, snapshot));
 
       assertThat(view.knownEqual(ORDERS, Map.of("0", RawValue.of(order)))).containsExactly("0");
       assertThat(lake.rows("orders").getFirst().getField("value")).isEqualTo("a");

@@ -15,6 +15,7 @@ import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.testing.Changes;
 import dev.millrace.testing.CopyStates;
+import dev.millrace.testing.SnapshotMarkers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -149,12 +150,12 @@ abstract class LakeFixture {
   final void snapshot(String... orders) {
     source.highWater();
     Generation generation = source.generation();
-    commit(new Change.Reset(ORDERS, generation));
+    commit(SnapshotMarkers.reset(ORDERS, generation));
     commit(
         Stream.of(orders)
             .map(it -> source.read(ORDERS, BsonDocument.parse(it), generation))
             .toArray(Change[]::new));
-    commit(new Change.Swept(ORDERS, generation));
+    commit(SnapshotMarkers.swept(ORDERS, generation));
     assertThat(sink.suspended()).isEmpty();
   }
 }

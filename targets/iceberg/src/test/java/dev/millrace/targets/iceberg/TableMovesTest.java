@@ -15,6 +15,7 @@ import dev.millrace.targets.iceberg.RestServer.Fate;
 import dev.millrace.targets.iceberg.table.RowFormat;
 import dev.millrace.targets.iceberg.table.Snapshots;
 import dev.millrace.testing.CopyStates;
+import dev.millrace.testing.SnapshotMarkers;
 import dev.millrace.testing.SystemTest;
 import jakarta.servlet.http.HttpServletRequest;
 import java.time.Duration;
@@ -121,13 +122,13 @@ class TableMovesTest extends LakeFixture {
     Generation generation = source.generation();
     snapshots = stateOf(CollectionCopy.pending(null, generation, true));
     commit(rename);
-    commit(new Change.Reset(ORDERS, generation), put(ORDERS, 2, "new"));
+    commit(SnapshotMarkers.reset(ORDERS, generation), put(ORDERS, 2, "new"));
     start("");
     commit(put(ORDERS, 3, "new"));
     assertThat(lake.values("orders")).containsExactly("1 old");
 
     snapshots = CopyStates.copied(ORDERS);
-    commit(new Change.Swept(ORDERS, generation));
+    commit(SnapshotMarkers.swept(ORDERS, generation));
 
     assertThat(allValues()).containsExactly("orders[2 new, 3 new]");
     assertThat(lake.table("orders").currentSnapshot().parentId())

@@ -3,7 +3,6 @@ package dev.millrace.targets.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.millrace.model.Change;
 import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
 import dev.millrace.targets.kafka.client.Clients;
@@ -12,6 +11,7 @@ import dev.millrace.targets.kafka.settings.TopicNames;
 import dev.millrace.targets.kafka.settings.ValueForm;
 import dev.millrace.targets.kafka.topics.TopicSettings;
 import dev.millrace.testing.GuardsData;
+import dev.millrace.testing.SnapshotMarkers;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -155,9 +155,9 @@ class KafkaChangedTopicsTest extends PipelineFixture {
     start();
     Generation next = source.generation();
     deliver(
-        new Change.Reset(users, next),
+        SnapshotMarkers.reset(users, next),
         source.read(users, document(1, 1), next),
-        new Change.Swept(users, next));
+        SnapshotMarkers.swept(users, next));
     assertThat(keys(topic)).containsExactly("1", "1");
     deliver(source.rename(users, items));
     assertThat(keys(topic)).isEmpty();
@@ -212,8 +212,8 @@ class KafkaChangedTopicsTest extends PipelineFixture {
     new Clients(config, "other").write(List.of(foreign));
     start();
     Generation next = source.generation();
-    deliver(new Change.Reset(users, next), source.read(users, document(1, 1), next));
-    deliver(new Change.Swept(users, next));
+    deliver(SnapshotMarkers.reset(users, next), source.read(users, document(1, 1), next));
+    deliver(SnapshotMarkers.swept(users, next));
     assertThat(keys(topic)).containsExactlyInAnyOrder("1", "7");
   }
 }

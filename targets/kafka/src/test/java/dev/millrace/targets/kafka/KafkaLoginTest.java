@@ -35,6 +35,7 @@ import dev.millrace.testing.Changes;
 import dev.millrace.testing.CopyStates;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Patience;
+import dev.millrace.testing.SnapshotMarkers;
 import dev.millrace.testing.SystemTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -241,11 +242,11 @@ class KafkaLoginTest {
         .isEqualTo("MR-KAFKA-SUSPENDED");
 
     remove(rule);
-    assertThat(deliver(config, copy, new Change.Reset(orders, early), insert(orders, 2)))
+    assertThat(deliver(config, copy, SnapshotMarkers.reset(orders, early), insert(orders, 2)))
         .containsOnlyKeys(orders);
     source.highWater();
     assertThat(
-            deliver(config, copy, new Change.Reset(orders, source.generation()), insert(orders, 3)))
+            deliver(config, copy, SnapshotMarkers.reset(orders, source.generation()), insert(orders, 3)))
         .isEmpty();
     assertThat(topics.records(orders.toString()))
         .extracting(it -> Topics.text(it.key()))

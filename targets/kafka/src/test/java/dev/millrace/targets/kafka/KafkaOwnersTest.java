@@ -7,6 +7,7 @@ import dev.millrace.model.Generation;
 import dev.millrace.targets.kafka.client.Clients;
 import dev.millrace.targets.kafka.records.RecordMaker;
 import dev.millrace.testing.GuardsData;
+import dev.millrace.testing.SnapshotMarkers;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -49,7 +50,7 @@ class KafkaOwnersTest extends PipelineFixture {
   private void sweepAll() {
     source.highWater();
     Generation next = source.generation();
-    deliver(new Change.Reset(users, next), new Change.Swept(users, next));
+    deliver(SnapshotMarkers.reset(users, next), SnapshotMarkers.swept(users, next));
   }
 
   /** Leaves a record and a state as Millrace 1.0 writes them. */

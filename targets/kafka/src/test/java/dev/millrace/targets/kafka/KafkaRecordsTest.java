@@ -22,6 +22,7 @@ import dev.millrace.targets.kafka.settings.TopicNames;
 import dev.millrace.targets.kafka.settings.ValueForm;
 import dev.millrace.testing.Changes;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SnapshotMarkers;
 import dev.millrace.testing.SystemTest;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -259,9 +260,9 @@ class KafkaRecordsTest {
         source.read(orders, doc(4, "a"), Generation.NONE));
     source.highWater();
     Generation next = source.generation();
-    deliver(sink, new Change.Reset(orders, next), source.read(orders, doc(1, "b"), next));
+    deliver(sink, SnapshotMarkers.reset(orders, next), source.read(orders, doc(1, "b"), next));
     assertThat(table(config, orders)).containsOnlyKeys("1", "2", "3", "4");
-    deliver(sink, source.update(orders, doc(2, "b")), new Change.Swept(orders, next));
+    deliver(sink, source.update(orders, doc(2, "b")), SnapshotMarkers.swept(orders, next));
     assertThat(table(config, orders)).containsOnlyKeys("1", "2");
   }
 

@@ -2,9 +2,9 @@ package dev.millrace.targets.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.model.Change;
 import dev.millrace.model.Generation;
 import dev.millrace.testing.GuardsData;
+import dev.millrace.testing.SnapshotMarkers;
 import dev.millrace.testing.SourceIds;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -23,7 +23,7 @@ class KafkaSweepTest extends PipelineFixture {
   private Generation snapshotOf(int... ids) {
     source.highWater();
     Generation next = source.generation();
-    deliver(new Change.Reset(users, next));
+    deliver(SnapshotMarkers.reset(users, next));
     for (int id : ids) {
       deliver(source.read(users, document(id, 1), next));
     }
@@ -34,13 +34,13 @@ class KafkaSweepTest extends PipelineFixture {
   void writesNoTombstoneUntilASnapshotHasFoundEveryDocument() {
     startWith(new SourceIds().has(0, 1));
 
-    deliver(new Change.Swept(users, snapshotOf(0)));
+    deliver(SnapshotMarkers.swept(users, snapshotOf(0)));
 
     assertThat(keys(topic)).containsExactlyInAnyOrder("0", "1", "2");
     start();
     assertThat(sink.suspended().get(users)).contains("MR-SWEEP-REFUSED", "_id 1");
 
-    deliver(new Change.Swept(users, snapshotOf(0, 1)));
+    deliver(SnapshotMarkers.swept(users, snapshotOf(0, 1)));
 
     assertThat(keys(topic)).containsExactlyInAnyOrder("0", "1");
     assertThat(sink.suspended()).isEmpty();
@@ -51,7 +51,7 @@ class KafkaSweepTest extends PipelineFixture {
     startWith(new SourceIds().has(0, 1, 2));
     Generation right = snapshotOf(0, 1, 2);
 
-    deliver(new Change.Swept(users, new Generation(right.id(), right.since() + (3_600L << 32))));
+    deliver(SnapshotMarkers.swept(users, new Generation(right.id(), right.since() + (3_600L << 32))));
 
     assertThat(keys(topic)).containsExactlyInAnyOrder("0", "1", "2");
     assertThat(sink.suspended()).containsOnlyKeys(users);
@@ -61,7 +61,7 @@ class KafkaSweepTest extends PipelineFixture {
   void deletesOnlyConfirmedKeysIfTheSourceCannotTellWhenADocumentWasInserted() {
     startWith(new SourceIds().has(0).insertedMeanwhile(1).withoutHistory());
 
-    deliver(new Change.Swept(users, snapshotOf(0)));
+    deliver(SnapshotMarkers.swept(users, snapshotOf(0)));
 
     assertThat(keys(topic)).containsExactlyInAnyOrder("0", "1");
     assertThat(sink.suspended()).isEmpty();
@@ -73,7 +73,7 @@ class KafkaSweepTest extends PipelineFixture {
     startWith(new SourceIds().has(0, 1));
     Generation next = snapshotOf(0);
 
-    deliver(source.read(users, document(1, 4_000), next), new Change.Swept(users, next));
+    deliver(source.read(users, document(1, 4_000), next), SnapshotMarkers.swept(users, next));
 
     assertThat(keys(topic)).containsExactlyInAnyOrder("0", "1");
     assertThat(sink.deadLetters()).isEqualTo(1);

@@ -14,6 +14,7 @@ import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
 import dev.millrace.testing.Changes;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SnapshotMarkers;
 import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -138,10 +139,10 @@ class MongoRoundTripsTest {
   void sweepsNoDocumentThatWasWrittenWithOtherCollections() {
     deliver(updates(1, "old"));
     Generation snapshot = source.generation();
-    deliver(List.of(new Change.Reset(ODD, snapshot)));
+    deliver(List.of(SnapshotMarkers.reset(ODD, snapshot)));
     deliver(updates(2, "new"));
 
-    deliver(List.of(new Change.Swept(ODD, snapshot)));
+    deliver(List.of(SnapshotMarkers.swept(ODD, snapshot)));
 
     assertThat(values(ODD)).containsExactly("2 new");
   }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.lab.Lab;
-import dev.millrace.model.Change;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.ExactBson;
@@ -16,6 +15,7 @@ import dev.millrace.testing.DeliveryCost;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.SinkContractTest;
+import dev.millrace.testing.SnapshotMarkers;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -110,9 +110,9 @@ class MongoSinkTest extends SinkContractTest {
     Sink sink = started();
     deliver(sink, FIRST, source.insert(ORDERS, kept), source.insert(ORDERS, gone));
     Generation snapshot = source.generation();
-    deliverCopy(sink, CopyState.NEW, new Change.Reset(ORDERS, snapshot));
+    deliverCopy(sink, CopyState.NEW, SnapshotMarkers.reset(ORDERS, snapshot));
     deliverCopy(sink, CopyState.NEW, source.read(ORDERS, kept.append("n", id(1)), snapshot));
-    deliverCopy(sink, CopyState.NEW, new Change.Swept(ORDERS, snapshot));
+    deliverCopy(sink, CopyState.NEW, SnapshotMarkers.swept(ORDERS, snapshot));
 
     assertThat(place.collection(ORDERS).find(RawBsonDocument.class).into(new ArrayList<>()))
         .singleElement()

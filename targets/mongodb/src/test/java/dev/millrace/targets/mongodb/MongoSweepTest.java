@@ -3,12 +3,12 @@ package dev.millrace.targets.mongodb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.lab.Lab;
-import dev.millrace.model.Change;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Generation;
 import dev.millrace.sink.Sink;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SnapshotMarkers;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -28,14 +28,14 @@ class MongoSweepTest extends MongoFixture {
     Sink sink = started();
     assertThat(sink.collections()).contains(ORDERS);
     Generation generation = source.generation();
-    deliver(sink, CopyState.NEW, new Change.Reset(ORDERS, generation));
+    deliver(sink, CopyState.NEW, SnapshotMarkers.reset(ORDERS, generation));
     assertThat(documents(ORDERS)).hasSize(2_500);
     deliver(
         sink,
         CopyState.NEW,
         source.read(ORDERS, doc(2_400, "copied"), generation),
         source.read(ORDERS, doc(3_000, "copied"), generation));
-    deliver(sink, CopyState.NEW, new Change.Swept(ORDERS, generation));
+    deliver(sink, CopyState.NEW, SnapshotMarkers.swept(ORDERS, generation));
     assertThat(documents(ORDERS)).containsExactly(doc(2_400, "copied"), doc(3_000, "copied"));
     assertThat(place.ownNames()).noneMatch(name -> name.startsWith("touched_"));
   }
@@ -47,7 +47,7 @@ class MongoSweepTest extends MongoFixture {
     Sink sink = open(place.config(Lab.mongo().uri() + "&appName=atlas"));
     sink.fence(FIRST, Optional.empty());
     Generation generation = source.generation();
-    deliver(sink, CopyState.NEW, new Change.Reset(ORDERS, generation));
+    deliver(sink, CopyState.NEW, SnapshotMarkers.reset(ORDERS, generation));
     deliver(sink, CopyState.NEW, source.read(ORDERS, doc(2, "copied"), generation));
     Lab.mongo()
         .failPoint(
@@ -57,7 +57,7 @@ class MongoSweepTest extends MongoFixture {
                 "{failCommands: ['find'], namespace: '%s', appName: 'atlas', errorCode: 8000}"
                     .formatted(place.collection(ORDERS).getNamespace())));
     try {
-      deliver(sink, CopyState.NEW, new Change.Swept(ORDERS, generation));
+      deliver(sink, CopyState.NEW, SnapshotMarkers.swept(ORDERS, generation));
     } finally {
       Lab.mongo().failPointOff("failCommand");
     }

@@ -21,6 +21,7 @@ import dev.millrace.sink.Sink;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Repeats;
+import dev.millrace.testing.SnapshotMarkers;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,7 +80,7 @@ class MongoTakeoverTest extends MongoFixture {
       place.collection(ORDERS).insertMany(seeded);
       Sink old = started();
       Generation generation = source.generation();
-      deliver(old, CopyState.NEW, new Change.Reset(ORDERS, generation));
+      deliver(old, CopyState.NEW, SnapshotMarkers.reset(ORDERS, generation));
       // None of the first pages, so that whoever was overtaken there deletes nothing.
       Change[] copied = new Change[2_500];
       for (int i = 0; i < copied.length; i++) {
@@ -88,14 +89,14 @@ class MongoTakeoverTest extends MongoFixture {
       deliver(old, CopyState.NEW, copied);
       CompletableFuture<Checkpoint> sweeping =
           CompletableFuture.supplyAsync(
-              () -> deliver(old, CopyState.NEW, new Change.Swept(ORDERS, generation)));
+              () -> deliver(old, CopyState.NEW, SnapshotMarkers.swept(ORDERS, generation)));
       TimeUnit.MILLISECONDS.sleep(round * 32L / rounds);
       try (Sink next = place.config().open("orders")) {
         fence(next);
         sweeping.exceptionally(overtaken -> null).join();
         Checkpoint through = source.checkpoint(new Term(2)).with(CopyState.NEW);
         Parcel parcel = next.newParcel();
-        parcel.add(new Change.Swept(ORDERS, generation));
+        parcel.add(SnapshotMarkers.swept(ORDERS, generation));
         parcel.send(through).await();
       }
       assertThat(documents(ORDERS)).as("round %d", round).hasSize(copied.length);

@@ -20,6 +20,7 @@ import dev.millrace.targets.nats.stream.LeftoverRange;
 import dev.millrace.targets.nats.stream.StreamMark;
 import dev.millrace.testing.Changes;
 import dev.millrace.testing.ChangingCheckpoints;
+import dev.millrace.testing.SnapshotMarkers;
 import io.nats.client.api.StreamConfiguration;
 import java.util.ArrayList;
 import java.util.List;
@@ -107,11 +108,11 @@ public abstract class JetStreamCopyCases extends JetStreamFixture {
         copying(1).at(Samples.position(2)),
         List.of(
             Samples.insert(1),
-            new Change.Reset(DOCS, GENERATION),
+            SnapshotMarkers.reset(DOCS, GENERATION),
             row(7),
             row(DOCS, new BsonString("a.b")),
             row(new Namespace("samp", "$state"), new BsonInt32(1)),
-            new Change.Swept(DOCS, GENERATION),
+            SnapshotMarkers.swept(DOCS, GENERATION),
             new Change.Committed(new CommitPoint(9L << 32 | 1, true, "", List.of())),
             Samples.delete(2, new BsonInt32(7))));
     StreamReader reader = reader();

@@ -9,6 +9,7 @@ import dev.millrace.model.Change;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Generation;
 import dev.millrace.testing.Patience;
+import dev.millrace.testing.SnapshotMarkers;
 import io.nats.client.api.MessageInfo;
 import io.nats.client.api.StorageType;
 import java.time.Duration;
@@ -113,7 +114,7 @@ abstract class JetStreamFullStorageCases extends FullStorageFixture {
 
     store(
         List.of(
-            new Change.Reset(it.namespace(), next),
+            SnapshotMarkers.reset(it.namespace(), next),
             new Change.Read(it.namespace(), it.id(), it.document(), next, it.copiedAt())));
 
     assertThat(contents()).containsExactly("insert.1", "read.1", "read.2", "$reset", "read.1");

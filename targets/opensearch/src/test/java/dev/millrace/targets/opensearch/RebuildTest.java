@@ -10,6 +10,7 @@ import dev.millrace.model.Generation;
 import dev.millrace.targets.RebuildableTarget.Rebuild;
 import dev.millrace.targets.RebuildableTarget.State;
 import dev.millrace.testing.Repetition;
+import dev.millrace.testing.SnapshotMarkers;
 import java.util.Optional;
 import org.bson.BsonInt32;
 import org.bson.Document;
@@ -56,7 +57,7 @@ class RebuildTest extends SearchFixture {
     insert("{_id: 3, name: 'Mate'}");
     assertThat(live.find("orders", "{match: {name: 'mate tea'}}")).containsExactly("1", "3");
 
-    Checkpoint stored = deliver(new Change.Swept(ORDERS, generation));
+    Checkpoint stored = deliver(SnapshotMarkers.swept(ORDERS, generation));
     insert("{_id: 4}");
 
     assertThat(state()).isEqualTo(new State.Complete());
@@ -97,7 +98,7 @@ class RebuildTest extends SearchFixture {
     // The checkpoint with the second snapshot was not saved.
     start(Optional.empty());
     read(earlier, SECOND);
-    deliver(new Change.Swept(ORDERS, earlier));
+    deliver(SnapshotMarkers.swept(ORDERS, earlier));
 
     assertThat(state()).isInstanceOf(State.Filling.class);
   }

@@ -21,6 +21,7 @@ import dev.millrace.table.TableView;
 import dev.millrace.targets.RebuildableTarget;
 import dev.millrace.testing.Changes;
 import dev.millrace.testing.CopyStates;
+import dev.millrace.testing.SnapshotMarkers;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -115,7 +116,7 @@ abstract class SearchFixture {
   Generation beginSnapshot() {
     source.highWater();
     Generation generation = source.generation();
-    deliver(new Change.Reset(ORDERS, generation));
+    deliver(SnapshotMarkers.reset(ORDERS, generation));
     return generation;
   }
 
@@ -129,7 +130,7 @@ abstract class SearchFixture {
   void snapshot(String... documents) {
     Generation generation = beginSnapshot();
     read(generation, documents);
-    deliver(new Change.Swept(ORDERS, generation));
+    deliver(SnapshotMarkers.swept(ORDERS, generation));
   }
 
   /** The fields that Millrace names, with their numbers of documents. */

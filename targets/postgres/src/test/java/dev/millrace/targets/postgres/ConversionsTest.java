@@ -12,6 +12,7 @@ import dev.millrace.table.TableOptions;
 import dev.millrace.targets.postgres.types.NamedTypes;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SnapshotMarkers;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
@@ -172,7 +173,7 @@ class ConversionsTest extends ConversionFixture {
         "amount numeric(9, 2) DEFAULT 0, at timestamptz, paid boolean DEFAULT false, data jsonb");
     open(settings("{}"));
     Generation snapshot = source.generation();
-    deliver(new Change.Reset(ORDERS, snapshot));
+    deliver(SnapshotMarkers.reset(ORDERS, snapshot));
     deliver(
         IntStream.range(0, 600)
             .mapToObj(id ->

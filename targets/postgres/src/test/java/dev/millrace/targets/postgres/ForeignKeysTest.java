@@ -10,6 +10,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sql.ColumnSetup;
 import dev.millrace.testing.Repeats;
+import dev.millrace.testing.SnapshotMarkers;
 import dev.millrace.testing.SystemTest;
 import java.util.ArrayList;
 import java.util.List;
@@ -185,7 +186,7 @@ class ForeignKeysTest extends ConstraintFixture {
   void aDeferredKeyProtectsARowFromASweep() {
     chain("{}", DEFERRED);
     deliver(put("c", 1, 0));
-    deliver(new Change.Swept(collection("c"), source.generation()));
+    deliver(SnapshotMarkers.swept(collection("c"), source.generation()));
     assertThat(letters()).containsExactly("c0");
     assertThat(rows("c")).isEmpty();
   }

@@ -3,7 +3,6 @@ package dev.millrace.targets.postgres;
 import static dev.millrace.sql.ColumnSetup.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.model.Change;
 import dev.millrace.sql.FieldColumnCases;
 import dev.millrace.sql.FreshDatabase;
 import dev.millrace.table.ColumnOptions;
@@ -11,6 +10,7 @@ import dev.millrace.table.ColumnRules;
 import dev.millrace.table.FieldRules;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SnapshotMarkers;
 import java.util.List;
 import java.util.Map;
 import org.bson.BsonString;
@@ -49,7 +49,7 @@ class PostgresFieldColumnTest extends FieldColumnCases {
     deliver(source.delete(ORDERS, new BsonString("a")));
     assertThat(lines("SELECT id FROM orders")).containsExactly("b");
     assertThat(lines("SELECT parent_id FROM orders__items")).containsExactly("b");
-    deliver(new Change.Swept(ORDERS, source.generation()));
+    deliver(SnapshotMarkers.swept(ORDERS, source.generation()));
     assertThat(lines("SELECT id FROM orders")).isEmpty();
   }
 

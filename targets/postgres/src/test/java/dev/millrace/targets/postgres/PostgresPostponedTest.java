@@ -19,6 +19,7 @@ import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableView;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SnapshotMarkers;
 import dev.millrace.testing.SystemTest;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -157,7 +158,7 @@ class PostgresPostponedTest extends ColumnFixture {
   @Test
   void showsAWaitingColumnAsLagAndFillsItInATableThatHadNone() throws SQLException {
     open(settings("{}"));
-    deliver(new Change.Reset(ORDERS, source.generation()));
+    deliver(SnapshotMarkers.reset(ORDERS, source.generation()));
     read("orders");
     String order = "{_id: {$uuid: '00112233-4455-6677-8899-aabbccddeeff'}, 'ann@example': 1}";
     deliver(order(order));

@@ -21,6 +21,7 @@ import dev.millrace.sql.Reading;
 import dev.millrace.table.TableOptions;
 import dev.millrace.testing.Changes;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SnapshotMarkers;
 import dev.millrace.testing.SystemTest;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,7 +95,7 @@ class PostgresRoundTripsTest {
   void createsAndSweepsTheTablesOfASnapshotTogether() {
     Generation snapshot = source.generation();
     List<Change> changes = updates(1, 7);
-    COLLECTIONS.forEach(it -> changes.add(new Change.Swept(it, snapshot)));
+    COLLECTIONS.forEach(it -> changes.add(SnapshotMarkers.swept(it, snapshot)));
 
     assertThat(deliver(start("{}"), changes)).isLessThan(MANY);
 
@@ -158,7 +159,7 @@ class PostgresRoundTripsTest {
         sink,
         List.of(
             update(lacking, 2, 0),
-            new Change.Reset(COLLECTIONS.get(2), source.generation()),
+            SnapshotMarkers.reset(COLLECTIONS.get(2), source.generation()),
             update(lacking, 3, 0),
             update(COLLECTIONS.get(1), 2, 7)));
 

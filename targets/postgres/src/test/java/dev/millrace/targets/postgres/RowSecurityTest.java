@@ -7,6 +7,7 @@ import dev.millrace.model.Change;
 import dev.millrace.model.Finding;
 import dev.millrace.targets.Trial;
 import dev.millrace.testing.GuardsData;
+import dev.millrace.testing.SnapshotMarkers;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonDocument;
@@ -71,7 +72,7 @@ class RowSecurityTest extends ConstraintFixture {
   @Test
   void noticesASweep() {
     secure("{}", "a", NO_DELETES);
-    assertSuspendsOnlyItsCollection(new Change.Swept(collection("a"), source.generation()));
+    assertSuspendsOnlyItsCollection(SnapshotMarkers.swept(collection("a"), source.generation()));
   }
 
   @Test

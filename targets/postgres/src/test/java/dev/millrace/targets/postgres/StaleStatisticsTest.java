@@ -9,6 +9,7 @@ import dev.millrace.sql.ColumnFixture;
 import dev.millrace.sql.FreshDatabase;
 import dev.millrace.table.TableOptions;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SnapshotMarkers;
 import dev.millrace.testing.SystemTest;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -34,7 +35,7 @@ class StaleStatisticsTest extends ColumnFixture {
     deliver(orders.stream().map(this::order).toArray(Change[]::new));
     source.created(new Namespace("shop", "later"));
     Generation again = source.generation();
-    deliver(new Change.Reset(ORDERS, again));
+    deliver(SnapshotMarkers.reset(ORDERS, again));
     deliver(
         orders.stream()
             .map(it -> source.read(ORDERS, BsonDocument.parse(it), again))
@@ -50,7 +51,7 @@ class StaleStatisticsTest extends ColumnFixture {
         CREATE TRIGGER swept AFTER DELETE ON millrace_unchanged_rows EXECUTE FUNCTION count_scanned()
         """);
 
-    deliver(new Change.Swept(ORDERS, again));
+    deliver(SnapshotMarkers.swept(ORDERS, again));
 
     assertThat(lines("SELECT id FROM orders")).hasSize(ROWS);
     assertThat(Long.parseLong(lines("SELECT max(notes) FROM scanned").getFirst()))
