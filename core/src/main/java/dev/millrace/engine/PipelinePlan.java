@@ -48,70 +48,10 @@ public record PipelinePlan(
     List<LastingSetting> settings,
     Duration gather,
     Holds holds) {
-  /** Creates the plan of a pipeline that reads each change at once. */
-  public PipelinePlan(
-      String name,
-      SourceOpener source,
-      Supplier<Sink> sink,
-      Supplier<CheckpointStore> store,
-      StartFrom startFrom,
-      Set<Operation> operations,
-      long readAheadBytes,
-      long transactionBytes,
-      Duration saveEvery,
-      Duration stopWithin,
-      CopyPlan copy,
-      MemoryShare memory,
-      List<LastingSetting> settings) {
-    this(
-        name,
-        source,
-        sink,
-        store,
-        startFrom,
-        operations,
-        readAheadBytes,
-        transactionBytes,
-        saveEvery,
-        stopWithin,
-        copy,
-        memory,
-        settings,
-        Duration.ZERO,
-        Holds.NONE);
-  }
-
-  /** Creates the plan of a pipeline whose checkpoints record no settings. */
-  public PipelinePlan(
-      String name,
-      SourceOpener source,
-      Supplier<Sink> sink,
-      Supplier<CheckpointStore> store,
-      StartFrom startFrom,
-      Set<Operation> operations,
-      long readAheadBytes,
-      long transactionBytes,
-      Duration saveEvery,
-      Duration stopWithin,
-      CopyPlan copy,
-      MemoryShare memory) {
-    this(
-        name,
-        source,
-        sink,
-        store,
-        startFrom,
-        operations,
-        readAheadBytes,
-        transactionBytes,
-        saveEvery,
-        stopWithin,
-        copy,
-        memory,
-        List.of());
-  }
-
-  /** Creates the plan of a pipeline whose buffers always have their full size. */
+  /**
+   * Creates the plan of a pipeline that reads each change at once. Its buffers always have their
+   * full size, and its checkpoints record no settings.
+   */
   public PipelinePlan(
       String name,
       SourceOpener source,
@@ -136,7 +76,10 @@ public record PipelinePlan(
         saveEvery,
         stopWithin,
         copy,
-        MemoryShare.unlimited());
+        MemoryShare.unlimited(),
+        List.of(),
+        Duration.ZERO,
+        Holds.NONE);
   }
 
   /** Returns a copy that stores these settings in its checkpoints. */

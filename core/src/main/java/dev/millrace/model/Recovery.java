@@ -49,38 +49,7 @@ public record Recovery(
     boolean repeats,
     FilterCheck filterCheck,
     @Nullable String sharedIdsFoundBy) {
-  public static final Recovery NONE = new Recovery(null, false, null);
-
-  public Recovery(@Nullable UUID origin, boolean removalRequested, @Nullable Gap gap) {
-    this(origin, removalRequested, gap, false);
-  }
-
-  public Recovery(
-      @Nullable UUID origin, boolean removalRequested, @Nullable Gap gap, boolean filled) {
-    this(origin, removalRequested, gap, filled, ClusterTime.NONE, false, false, false);
-  }
-
-  public Recovery(
-      @Nullable UUID origin,
-      boolean removalRequested,
-      @Nullable Gap gap,
-      boolean filled,
-      long behindSince,
-      boolean wasComplete,
-      boolean claimsTable,
-      boolean repeats) {
-    this(
-        origin,
-        removalRequested,
-        gap,
-        filled,
-        behindSince,
-        wasComplete,
-        claimsTable,
-        repeats,
-        FilterCheck.PASSED,
-        null);
-  }
+  public static final Recovery NONE = new Recovery(null, false, null, false, ClusterTime.NONE, false, false, false, FilterCheck.PASSED, null);
 
   /**
    * The changes that a suspended collection has missed: all after this position, for the collection

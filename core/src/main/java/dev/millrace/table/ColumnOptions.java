@@ -72,12 +72,7 @@ public record ColumnOptions(
           .toList();
 
   public ColumnOptions(Optional<Choice> chosen, boolean plainJson, ColumnRules rules) {
-    this(chosen, plainJson, rules, DeclaredTypes.NONE);
-  }
-
-  public ColumnOptions(
-      Optional<Choice> chosen, boolean plainJson, ColumnRules rules, DeclaredTypes declared) {
-    this(chosen, plainJson, rules, declared, false);
+    this(chosen, plainJson, rules, DeclaredTypes.NONE, false);
   }
 
   /** Returns a copy with {@code document: rest}. */

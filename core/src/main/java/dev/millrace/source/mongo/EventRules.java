@@ -60,26 +60,17 @@ public record EventRules(
     this(events, snapshot, keepsUpdates, keepsDeletes, ALL_DOCUMENTS);
   }
 
-  /** Creates rules with the same queries for the first snapshot and for later ones. */
+  /**
+   * Creates rules with the same queries for the first snapshot and for later ones, for a target
+   * that keeps no document after it has left MongoDB.
+   */
   public EventRules(
       BsonDocument events,
       BsonDocument snapshot,
       boolean keepsUpdates,
       boolean keepsDeletes,
       Function<Namespace, BsonDocument> snapshotOf) {
-    this(events, snapshot, keepsUpdates, keepsDeletes, snapshotOf, ALL_DOCUMENTS);
-  }
-
-  /** Creates rules for a target that keeps no document after it has left MongoDB. */
-  public EventRules(
-      BsonDocument events,
-      BsonDocument snapshot,
-      boolean keepsUpdates,
-      boolean keepsDeletes,
-      Function<Namespace, BsonDocument> snapshotOf,
-      Function<Namespace, BsonDocument> laterSnapshotOf) {
-    this(
-        events, snapshot, keepsUpdates, keepsDeletes, snapshotOf, laterSnapshotOf, LastStates.NONE);
+    this(events, snapshot, keepsUpdates, keepsDeletes, snapshotOf, ALL_DOCUMENTS, LastStates.NONE);
   }
 
   /** Returns a copy with other {@link #lastStates}. */

@@ -57,33 +57,7 @@ public record MongoSourceOptions(
     operations = Set.copyOf(operations);
   }
 
-  /** Creates options that read from the primary. */
-  public MongoSourceOptions(
-      String uri,
-      Scope scope,
-      Subset subset,
-      Set<Operation> operations,
-      FullDocument fullDocument,
-      PreImage preImage,
-      int batchSize,
-      PrivateFields privateFields,
-      EventRules rules,
-      IdRange range) {
-    this(
-        uri,
-        scope,
-        subset,
-        operations,
-        fullDocument,
-        preImage,
-        batchSize,
-        privateFields,
-        rules,
-        range,
-        Secondaries.NONE);
-  }
-
-  /** Creates options that follow the whole range of {@code _id}s. */
+  /** Creates options that follow the whole range of {@code _id}s, and read from the primary. */
   public MongoSourceOptions(
       String uri,
       Scope scope,
@@ -104,7 +78,8 @@ public record MongoSourceOptions(
         batchSize,
         privateFields,
         rules,
-        IdRange.ALL);
+        IdRange.ALL,
+        Secondaries.NONE);
   }
 
   /**

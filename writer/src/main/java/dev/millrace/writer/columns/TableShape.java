@@ -32,22 +32,13 @@ public record TableShape(
   /** The name of the column that lists the fields whose values do not fit their columns. */
   public static final String MISMATCHES = "_mismatches";
 
-  public TableShape(
-      String name,
-      OptionalColumns columns,
-      boolean softDeletes,
-      Optional<List<FieldColumn>> fields) {
-    this(name, columns, softDeletes, fields, List.of());
-  }
-
   /** Describes a table whose column {@code document} always holds the whole document. */
   public TableShape(
       String name,
       OptionalColumns columns,
       boolean softDeletes,
-      Optional<List<FieldColumn>> fields,
-      List<FieldColumn> waiting) {
-    this(name, columns, softDeletes, fields, waiting, false);
+      Optional<List<FieldColumn>> fields) {
+    this(name, columns, softDeletes, fields, List.of(), false);
   }
 
   /** Returns a new converter from a document's field values to this table's column values. */
