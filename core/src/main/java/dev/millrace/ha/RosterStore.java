@@ -29,13 +29,8 @@ public interface RosterStore extends AutoCloseable {
    */
   void form(Roster roster, Map<String, String> members);
 
-  /**
-   * Stores a group again that the roster has lost, unless the roster is missing or has a group. By
-   * default, this forms a new group of the same members.
-   */
-  default void restore(Roster.Group group) {
-    read().filter(it -> it.group().isEmpty()).ifPresent(it -> form(it, group.members()));
-  }
+  /** Stores a group again that the roster has lost, unless the roster is missing or has a group. */
+  void restore(Roster.Group group);
 
   /** Forgets an instance that will not come back, so that the next newcomer takes its place. */
   void forget(String instance);

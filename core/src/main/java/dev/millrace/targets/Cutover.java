@@ -64,9 +64,7 @@ public interface Cutover extends AutoCloseable {
     Optional<String> obstacle();
 
     /** Whether the source blocks writes at present; empty if the user may not read that. */
-    default Optional<Boolean> isSet() {
-      return Optional.empty();
-    }
+    Optional<Boolean> isSet();
 
     /** Blocks or allows writes. The block outlasts this process. */
     void set(boolean blocked);
@@ -110,14 +108,10 @@ public interface Cutover extends AutoCloseable {
   Stage stage();
 
   /** Whether a complete cut-over gave a collection another name than the present settings do. */
-  default boolean hasUsedOtherNames() {
-    return false;
-  }
+  boolean hasUsedOtherNames();
 
   /** Returns the last checkpoint of the pipeline; empty until a cut-over has ended it. */
-  default Optional<Checkpoint> last() {
-    return stage() instanceof Stage.Ended(Checkpoint last) ? Optional.of(last) : Optional.empty();
-  }
+  Optional<Checkpoint> last();
 
   /**
    * Compares the definitions (such as indexes and collection options) of source and target, and
@@ -129,30 +123,22 @@ public interface Cutover extends AutoCloseable {
    * Tries the steps of the {@link #review} without changing a user's collection, and returns the
    * further problems.
    */
-  default List<String> rehearse() {
-    return List.of();
-  }
+  List<String> rehearse();
 
   /**
    * Returns a sentence about each open transaction that may have written to a followed collection,
    * by an id of the transaction.
    */
-  default Map<String, String> openTransactions() {
-    return Map.of();
-  }
+  Map<String, String> openTransactions();
 
   /** Returns the means to block writes to the source; empty if there is none. */
-  default Optional<WriteBlock> writeBlock() {
-    return Optional.empty();
-  }
+  Optional<WriteBlock> writeBlock();
 
   /**
    * Returns the facts about a cut-over in the stage {@link Stage.Complete}; empty if the target has
    * not stored enough.
    */
-  default Optional<Completion> completion() {
-    return Optional.empty();
-  }
+  Optional<Completion> completion();
 
   /**
    * A part of the time for which applications are stopped.
@@ -162,9 +148,7 @@ public interface Cutover extends AutoCloseable {
   record Estimate(String what, Duration time) {}
 
   /** Estimates the steps of the {@link #review} that take a noticeable time. */
-  default List<Estimate> estimates() {
-    return List.of();
-  }
+  List<Estimate> estimates();
 
   /** Returns why the target lacks changes that count as delivered, such as dead letters. */
   List<String> gaps();

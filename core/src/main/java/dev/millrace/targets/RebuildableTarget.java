@@ -38,14 +38,10 @@ public interface RebuildableTarget extends Target {
      *
      * @return why it must still wait; empty if it does not wait
      */
-    default Optional<String> completePostponed() {
-      return Optional.empty();
-    }
+    Optional<String> completePostponed();
 
     /** After completion, one line for each field that this index defines differently. */
-    default List<String> changes(String index) {
-      return List.of();
-    }
+    List<String> changes(String index);
 
     /** Deletes the index of an unfinished rebuild; false if there is none. */
     boolean cancel();

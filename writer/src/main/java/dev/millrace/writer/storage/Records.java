@@ -7,7 +7,6 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.sink.internal.Suspensions;
 import dev.millrace.writer.storage.internal.OwnerRecords;
-import dev.millrace.writer.storage.internal.UnstoredOwners;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -69,9 +68,7 @@ public interface Records {
   DeadLetterRecords deadLetters();
 
   /** Returns the records of who owns which table. */
-  default OwnerRecords owners() {
-    return new UnstoredOwners();
-  }
+  OwnerRecords owners();
 
   /**
    * Compares the terms and throws, as a helper for implementations of {@link #requireTerm(Term)}.
