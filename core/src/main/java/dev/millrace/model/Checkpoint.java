@@ -42,47 +42,24 @@ public record Checkpoint(
     String settings,
     @Nullable Landmark landmark,
     @Nullable Exactness exactness) {
-  /** Creates a checkpoint whose {@code exactness} is unknown. */
-  public Checkpoint(
-      Position position,
-      Term term,
-      String deployment,
-      String scope,
-      String mark,
-      CopyState copy,
-      String settings,
-      @Nullable Landmark landmark) {
-    this(position, term, deployment, scope, mark, copy, settings, landmark, null);
-  }
-
-  /** Creates a checkpoint without a landmark. */
-  public Checkpoint(
-      Position position,
-      Term term,
-      String deployment,
-      String scope,
-      String mark,
-      CopyState copy,
-      String settings) {
-    this(position, term, deployment, scope, mark, copy, settings, null);
-  }
-
-  /** Creates a checkpoint without settings. */
-  public Checkpoint(
-      Position position, Term term, String deployment, String scope, String mark, CopyState copy) {
-    this(position, term, deployment, scope, mark, copy, "");
-  }
-
-  /** Creates the checkpoint of a pipeline that takes no snapshots. */
-  public Checkpoint(Position position, Term term, String deployment, String scope, String mark) {
-    this(position, term, deployment, scope, mark, CopyState.NONE);
-  }
-
   /**
    * The version of the stored format. Increase it if the format changes so that older versions of
    * Millrace cannot read it. Skip 3, which is the format number of {@code CheckpointDelta}.
    */
   public static final int FORMAT = 2;
+
+  /**
+   * Returns a checkpoint without a mark, snapshots, settings, landmark or exactness. To
+   * change an existing checkpoint, use its methods, which keep these.
+   */
+  public static Checkpoint initial(Position position, Term term, String deployment, String scope) {
+    return new Checkpoint(position, term, deployment, scope, "", CopyState.NONE, "", null, null);
+  }
+
+  /** As {@link #initial(Position, Term, String, String)}, if deployment and scope are unknown. */
+  public static Checkpoint initial(Position position, Term term) {
+    return initial(position, term, "", "");
+  }
 
   public Checkpoint at(Position next) {
     return new Checkpoint(next, term, deployment, scope, mark, copy, settings, landmark, exactness);

@@ -66,7 +66,7 @@ public record Trial(String pipeline, Optional<Stored> stored, List<Change.Read> 
     Checkpoint checkpoint =
         sink.fence(term, stored.flatMap(Stored::checkpoint))
             .map(it -> it.in(term))
-            .orElseGet(() -> new Checkpoint(ANY_POSITION, term, "", "", ""));
+            .orElseGet(() -> Checkpoint.initial(ANY_POSITION, term));
     while (!left.isEmpty()) {
       Parcel batch = sink.newParcel();
       batch.add(left.removeFirst());

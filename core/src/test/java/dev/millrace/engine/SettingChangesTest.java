@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.checkpoint.internal.CheckpointDelta;
 import dev.millrace.model.Checkpoint;
-import dev.millrace.model.CopyState;
 import dev.millrace.model.LastingSetting;
 import dev.millrace.model.Position;
 import dev.millrace.model.Term;
@@ -14,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class SettingChangesTest {
   private Checkpoint stored =
-      new Checkpoint(Position.of("8265000000000000012B0429296E1404"), Term.NONE, "", "", "");
+      Checkpoint.initial(Position.of("8265000000000000012B0429296E1404"), Term.NONE);
 
   @Test
   void warnsAtEachStartUntilTheFirstValueIsBack() {
@@ -40,7 +39,7 @@ class SettingChangesTest {
   private String start(LastingSetting setting) {
     SettingChanges changes = new SettingChanges(Optional.of(stored), List.of(setting));
     Checkpoint next =
-        new Checkpoint(stored.position(), Term.NONE, "", "", "", CopyState.NONE, changes.toStore());
+        Checkpoint.initial(stored.position(), Term.NONE).withSettings(changes.toStore());
     stored =
         CheckpointDelta.inJson(CheckpointDelta.between(stored, next).toJson())
             .orElseThrow()

@@ -146,12 +146,12 @@ public final class Changes {
 
   /** What is known once everything up to this change is durable. */
   public static Checkpoint checkpoint(Change.Streamed last, Term term) {
-    return new Checkpoint(last.event().position(), term, "deployment", "scope", "");
+    return Checkpoint.initial(last.event().position(), term, "deployment", "scope");
   }
 
   /** What is known once everything made so far is durable. */
   public Checkpoint checkpoint(Term term) {
-    return new Checkpoint(position, term, "deployment", "scope", "");
+    return Checkpoint.initial(position, term, "deployment", "scope");
   }
 
   /** A position that was read, with nothing to deliver: a high-water token. */

@@ -41,7 +41,7 @@ public final class ChangingCheckpoints {
     CopyState copy =
         new CopyState(
             true, ++revision, true, collections, 1, source.time(), true, CopyState.Edits.NONE);
-    return new Checkpoint(position, term, "a deployment", scope, "", copy);
+    return Checkpoint.initial(position, term, "a deployment", scope).with(copy);
   }
 
   /** A collection that sorts before all others is created, gets its snapshot, and is dropped. */

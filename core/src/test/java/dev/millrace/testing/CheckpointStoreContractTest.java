@@ -67,12 +67,7 @@ public abstract class CheckpointStoreContractTest {
   }
 
   protected final Checkpoint next(Term term) {
-    return new Checkpoint(
-        source.insert(NAMESPACE, new BsonDocument("_id", new BsonInt32(1))).event().position(),
-        term,
-        "a deployment",
-        "a \"scope\" ü",
-        "a mark");
+    return Checkpoint.initial(source.insert(NAMESPACE, new BsonDocument("_id", new BsonInt32(1))).event().position(), term, "a deployment", "a \"scope\" ü").marked("a mark");
   }
 
   private static void assertFailsWith(Class<? extends Failure> kind, ThrowingCallable action) {
@@ -161,7 +156,7 @@ public abstract class CheckpointStoreContractTest {
     Term term = store.begin(OWNER).term();
     Position position =
         new Position(next(term).position().data(), new BsonBinary(new byte[] {1, -2, 3}));
-    store.save(new Checkpoint(position, term, "", "", ""));
+    store.save(Checkpoint.initial(position, term));
     assertThat(open().read().orElseThrow().checkpoint().orElseThrow().position().token())
         .isEqualTo(position.token());
   }

@@ -58,7 +58,7 @@ public abstract class FenceContractTest extends SecondOpinionContractTest {
     Parcel parcel = sink.newParcel();
     parcel.add(change);
     Checkpoint sent =
-        new Checkpoint(change.event().position(), FIRST, "the deployment", "a \"scope\" ü", "");
+        Checkpoint.initial(change.event().position(), FIRST, "the deployment", "a \"scope\" ü");
     Checkpoint durable = parcel.send(sent).await();
     assertThat(durable.marked("")).isEqualTo(sent);
     assertThat(open().fence(SECOND, Optional.empty())).isEqualTo(kept(durable));

@@ -51,7 +51,7 @@ class RecordWatchTest {
       readings++;
       failIf(isDown);
       Checkpoint checkpoint =
-          new Checkpoint(Position.of("8200000001000000012B0229296E04"), new Term(1), "", "", "");
+          Checkpoint.initial(Position.of("8200000001000000012B0229296E04"), new Term(1));
       return new Reading(
           new StoredRecords(
               Optional.of(checkpoint),

@@ -169,7 +169,7 @@ final class LogSync implements AutoCloseable {
               new StartFrom.At(new BsonTimestamp(from.time())),
               CopyState.Edits.NONE);
     } else {
-      Checkpoint checkpoint = new Checkpoint(token, Term.NONE, from.deployment(), from.scope(), "");
+      Checkpoint checkpoint = Checkpoint.initial(token, Term.NONE, from.deployment(), from.scope());
       source = opener.open(Optional.of(checkpoint), new StartFrom.Now(), CopyState.Edits.NONE);
     }
     return new Open(

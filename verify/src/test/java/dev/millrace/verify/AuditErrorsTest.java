@@ -142,7 +142,7 @@ class AuditErrorsTest implements AuditedPipeline {
         Sink sink = target().open(name())) {
       term = store.begin(new Owner("test", "")).term();
       scope = stream.scope();
-      store.save(new Checkpoint(stream.opened(), term, stream.deployment(), scope, ""));
+      store.save(Checkpoint.initial(stream.opened(), term, stream.deployment(), scope));
       sink.fence(term, Optional.empty());
     }
   }

@@ -122,7 +122,7 @@ class RecheckTest {
 
     ByHand() {
       Term term = store.begin(new Owner("test", "")).term();
-      stored = new Checkpoint(stream.opened(), term, stream.deployment(), stream.scope(), "");
+      stored = Checkpoint.initial(stream.opened(), term, stream.deployment(), stream.scope());
       store.save(stored);
       sink.fence(term, Optional.empty());
     }

@@ -59,7 +59,7 @@ record Takeover(
             ? CopyState.NEW
             : plan.snapshot() ? allCopiedExcept(Set.of()) : CopyState.NONE;
     return Resumption.at(
-        new Checkpoint(Collections.min(positions), Term.NONE, "", scope, "", snapshots));
+        Checkpoint.initial(Collections.min(positions), Term.NONE, "", scope).with(snapshots));
   }
 
   private void warnOfFreshStart(boolean hasOffset) {

@@ -54,7 +54,7 @@ record ConnectorTokens(
     }
     Position position = Position.of(ofOwnConnector(newest.getString("value").getValue()));
     LOG.info("resuming from the position that mongodb-nats-connector stored: {}", position);
-    return Optional.of(new Checkpoint(position, Term.NONE, "", "", ""));
+    return Optional.of(Checkpoint.initial(position, Term.NONE));
   }
 
   private @Nullable BsonDocument newest(String pattern) {

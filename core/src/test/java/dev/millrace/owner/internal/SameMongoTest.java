@@ -158,7 +158,7 @@ class SameMongoTest {
   }
 
   private static Checkpoint checkpoint(String deployment) {
-    return new Checkpoint(Fakes.position(0), Term.NONE, deployment, "shop/*", "");
+    return Checkpoint.initial(Fakes.position(0), Term.NONE, deployment, "shop/*");
   }
 
   private static String expand(String id) {

@@ -221,6 +221,6 @@ class StepGuardTest {
   private static Checkpoint with(CopyState progress) {
     Position position =
         Position.of(BsonDocument.parse("{_data: '8200000001000000012B0429296E1404'}"));
-    return new Checkpoint(position, new Term(1), "", "", "", progress);
+    return Checkpoint.initial(position, new Term(1)).with(progress);
   }
 }

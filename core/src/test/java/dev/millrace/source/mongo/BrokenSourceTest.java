@@ -47,7 +47,7 @@ class BrokenSourceTest {
         }
         assertThat(failure).isInstanceOf(Failure.PositionLost.class);
         assertThat(failure.code()).isEqualTo("MR-HISTORY-LOST");
-        Checkpoint stored = new Checkpoint(first.event().position(), new Term(1), "", "", "");
+        Checkpoint stored = Checkpoint.initial(first.event().position(), new Term(1));
         Preflight preflight = new Preflight(r.options(), Optional.empty());
         assertThat(preflight.position(stored, false).level()).isEqualTo(Level.FAULT);
         assertThat(preflight.position(stored, true).level())

@@ -397,14 +397,13 @@ class MongoSourceTest {
     try (Source source = r.now()) {
       Checkpoint here = checkpoint(source, source.opened());
       Checkpoint foreign =
-          new Checkpoint(
-              here.position(), new Term(1), "0123456789abcdef01234567", here.scope(), "");
+          Checkpoint.initial(here.position(), new Term(1), "0123456789abcdef01234567", here.scope());
       assertThat(codeOfOpening(foreign)).isEqualTo("MR-POSITION-FOREIGN");
       String hex = "%016X".formatted(here.position().clusterTime() + (1000L << 32));
       Position future = Position.of("82" + hex + here.position().data().substring(18));
       assertThat(codeOfOpening(here.at(future))).isEqualTo("MR-POSITION-FUTURE");
       // What is followed was changed as well, so that it would be opened by its time.
-      Checkpoint elsewhere = new Checkpoint(future, new Term(1), here.deployment(), "other", "");
+      Checkpoint elsewhere = Checkpoint.initial(future, new Term(1), here.deployment(), "other");
       assertThat(codeOfOpening(elsewhere)).isEqualTo("MR-POSITION-FUTURE");
       Position garbage =
           Position.of("82" + "%016X".formatted(here.position().clusterTime()) + "2B022C0100FFFF");
@@ -427,13 +426,13 @@ class MongoSourceTest {
     try (Source source = r.now()) {
       Checkpoint known = checkpoint(source, source.opened());
       Checkpoint byName =
-          new Checkpoint(known.position(), new Term(1), MongoServers.SET_NAME, known.scope(), "");
+          Checkpoint.initial(known.position(), new Term(1), MongoServers.SET_NAME, known.scope());
       assertThat(known.deployment()).isNotEqualTo(MongoServers.SET_NAME);
       try (Source gained =
           r.opener().open(Optional.of(byName), new StartFrom.Now(), CopyState.Edits.NONE)) {
         assertThat(gained.deployment()).isEqualTo(known.deployment());
       }
-      Checkpoint anotherName = new Checkpoint(known.position(), new Term(1), "rs7", "", "");
+      Checkpoint anotherName = Checkpoint.initial(known.position(), new Term(1), "rs7", "");
       assertThat(codeOfOpening(anotherName)).isEqualTo("MR-POSITION-FOREIGN");
     }
     ServerFacts poor =

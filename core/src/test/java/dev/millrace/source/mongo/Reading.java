@@ -148,7 +148,7 @@ public final class Reading {
   }
 
   static Checkpoint checkpoint(Source source, Position position) {
-    return new Checkpoint(position, new Term(1), source.deployment(), source.scope(), "");
+    return Checkpoint.initial(position, new Term(1), source.deployment(), source.scope());
   }
 
   /** Polls until so many changes came. */

@@ -48,7 +48,7 @@ class RestoredSourceTest {
   /** The checkpoint of a first start, whose position is a high-water token. */
   private static Checkpoint start(String uri) {
     try (Source it = open(uri, Optional.empty())) {
-      return new Checkpoint(it.opened(), Term.NONE, it.deployment(), it.scope(), "")
+      return Checkpoint.initial(it.opened(), Term.NONE, it.deployment(), it.scope())
           .reaching(it.landmark(ClusterTime.NONE).orElseThrow());
     }
   }
@@ -171,7 +171,7 @@ class RestoredSourceTest {
   }
 
   private static Checkpoint only(Checkpoint stored, Landmark landmark) {
-    return new Checkpoint(stored.position(), Term.NONE, stored.deployment(), stored.scope(), "")
+    return Checkpoint.initial(stored.position(), Term.NONE, stored.deployment(), stored.scope())
         .reaching(landmark);
   }
 

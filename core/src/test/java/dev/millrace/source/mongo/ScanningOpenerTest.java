@@ -330,7 +330,7 @@ class ScanningOpenerTest {
         CopyState.NEW.with(
             Map.of(named("orders"), CollectionCopy.pending(null, Generation.NONE, true)));
     Optional<Checkpoint> ofUnknown =
-        Optional.of(new Checkpoint(first.position(), first.term(), "", first.scope(), "", copy));
+        Optional.of(Checkpoint.initial(first.position(), first.term(), "", first.scope()).with(copy));
 
     assertThatThrownBy(() -> open(opener(When.AUTO), ofUnknown))
         .hasMessageStartingWith("MR-POSITION-FOREIGN");
@@ -384,8 +384,7 @@ class ScanningOpenerTest {
   /** The checkpoint that a start would store. */
   private static Checkpoint start(SourceOpener opener, Optional<Checkpoint> stored) {
     try (Source it = open(opener, stored)) {
-      return new Checkpoint(
-          it.opened(), new Term(1), it.deployment(), it.scope(), "", CopyState.NEW);
+      return Checkpoint.initial(it.opened(), new Term(1), it.deployment(), it.scope()).with(CopyState.NEW);
     }
   }
 

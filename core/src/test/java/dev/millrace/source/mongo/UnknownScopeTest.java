@@ -51,7 +51,7 @@ class UnknownScopeTest {
     logger.addAppender(appender);
     logger.setLevel(Level.INFO);
     try (Source before = r.now()) {
-      Checkpoint stored = new Checkpoint(before.opened(), Term.NONE, "", scope, "");
+      Checkpoint stored = Checkpoint.initial(before.opened(), Term.NONE, "", scope);
       r.opener().open(Optional.of(stored), new StartFrom.Now(), CopyState.Edits.NONE).close();
     } finally {
       logger.setLevel(level);

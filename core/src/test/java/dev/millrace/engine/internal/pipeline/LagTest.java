@@ -84,7 +84,7 @@ class LagTest {
     metrics.became(RUNNING);
     metrics.read(0, new BsonTimestamp(sourceSeconds(), 1));
     metrics.drained(ago(0), Duration.ZERO);
-    metrics.tablesReached(Freshness.of(new Checkpoint(ago(0), new Term(1), "", "", "", progress)));
+    metrics.tablesReached(Freshness.of(Checkpoint.initial(ago(0), new Term(1)).with(progress)));
     pass(2);
 
     assertThat(metrics.ages().values())

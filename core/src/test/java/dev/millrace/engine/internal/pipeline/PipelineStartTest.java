@@ -169,7 +169,7 @@ class PipelineStartTest {
   })
   void withoutALandmarkOnlyAUniqueIdProvesTheSameServer(
       String stored, String present, boolean proves) {
-    Checkpoint checkpoint = new Checkpoint(Fakes.position(0), Term.NONE, stored, scope, "");
+    Checkpoint checkpoint = Checkpoint.initial(Fakes.position(0), Term.NONE, stored, scope);
     StartFacts.History history =
         new StartFacts.History(
             Optional.of(checkpoint),

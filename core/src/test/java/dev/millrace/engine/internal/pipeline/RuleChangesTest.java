@@ -66,7 +66,7 @@ class RuleChangesTest {
     Position position = Position.ofScan(1L << 32 | 1L << 30);
     String settings = new SettingChanges(Optional.empty(), recorded.toSettings()).toStore();
     Checkpoint stored =
-        new Checkpoint(position, Term.NONE, "", before.fingerprint(), "", CopyState.NEW, settings);
+        Checkpoint.initial(position, Term.NONE, "", before.fingerprint()).with(CopyState.NEW).withSettings(settings);
     return new StartFacts.History(
         Optional.of(stored),
         Beginning.STORED,

@@ -32,7 +32,7 @@ class SaveStageTest {
   }
 
   private static Checkpoint at(Position position) {
-    return new Checkpoint(position, new Term(1), "set", "d/*", "");
+    return Checkpoint.initial(position, new Term(1), "set", "d/*");
   }
 
   private void pass(long millis) {

@@ -20,7 +20,7 @@ import org.bson.BsonDocument;
 /** A catalog and its context, as a pipeline has them at its start. */
 record CatalogFixture(SnapshotContext context, SnapshotCatalog catalog) {
   static CatalogFixture startingFrom(CopyState stored, Predicate<Namespace> followed) {
-    Checkpoint start = new Checkpoint(Fakes.position(0), new Term(1), "", "", "", stored);
+    Checkpoint start = Checkpoint.initial(Fakes.position(0), new Term(1)).with(stored);
     SnapshotContext context =
         SnapshotContext.of(
             CopyPlan.none(),

@@ -35,7 +35,7 @@ class ExactPointsTest {
   void waitsForTheLastEventOfAWindowWhenTheFrontierHasReachedItsTime() {
     long end = Fakes.position(2).clusterTime();
     Checkpoint start =
-        new Checkpoint(Fakes.position(0), new Term(1), "", "", "", CopyState.over(Set.of()))
+        Checkpoint.initial(Fakes.position(0), new Term(1)).with(CopyState.over(Set.of()))
             .withExactness(new Exactness(Fakes.position(0).clusterTime(), true));
     ExactPoints points = new ExactPoints(new Window(end), start);
 

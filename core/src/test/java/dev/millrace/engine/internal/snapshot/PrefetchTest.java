@@ -46,7 +46,7 @@ class PrefetchTest {
         SnapshotContext.of(
             new CopyPlan(CopyPlan.Snapshot.INITIAL, 1, 32 << 20, false, CopyPlan.HistoryLost.FAIL),
             MemoryShare.unlimited(),
-            new Checkpoint(Fakes.position(0), Term.NONE, "", "", "", state),
+            Checkpoint.initial(Fakes.position(0), Term.NONE).with(state),
             new SinkTraits(new Fakes.Remembering().open(), EnumSet.allOf(Operation.class)),
             new SnapshotRules(),
             nanos::get);

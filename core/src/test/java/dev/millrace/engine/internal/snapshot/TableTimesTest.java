@@ -28,7 +28,7 @@ class TableTimesTest {
   private static final UUID ID = new UUID(0, 1);
 
   private boolean scans;
-  private Checkpoint last = new Checkpoint(position(1), new Term(1), "", "", "", CopyState.NEW);
+  private Checkpoint last = Checkpoint.initial(position(1), new Term(1)).with(CopyState.NEW);
   private final SnapshotProgress progress = new SnapshotProgress(last.copy(), Freshness.of(last));
 
   @BeforeEach

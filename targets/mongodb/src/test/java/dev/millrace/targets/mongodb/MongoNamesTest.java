@@ -56,7 +56,7 @@ class MongoNamesTest extends MongoFixture {
     Position position = source.checkpoint(FIRST).position();
     return batch
         .send(
-            new Checkpoint(position, FIRST, anotherDeployment, "", "").with(CopyStates.copied(old)))
+            Checkpoint.initial(position, FIRST, anotherDeployment, "").with(CopyStates.copied(old)))
         .await();
   }
 

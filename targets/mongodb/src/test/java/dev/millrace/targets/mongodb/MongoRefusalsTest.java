@@ -78,7 +78,7 @@ class MongoRefusalsTest extends MongoFixture {
     parcel.add(source.insert(itself, doc(1, "a")));
     String deployment = ServerFacts.ask(Lab.mongo().client()).deployment();
     Checkpoint through =
-        new Checkpoint(source.checkpoint(FIRST).position(), FIRST, deployment, "", "");
+        Checkpoint.initial(source.checkpoint(FIRST).position(), FIRST, deployment, "");
     assertFails("MR-MONGODB-ITSELF", () -> parcel.send(through).await());
     assertThat(check(config).getFirst().code()).isEqualTo("MR-MONGODB-ITSELF");
   }

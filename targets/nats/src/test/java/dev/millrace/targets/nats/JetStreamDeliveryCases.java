@@ -212,7 +212,7 @@ abstract class JetStreamDeliveryCases extends JetStreamFixture {
       addIfItFits(parcel, Samples.insert(2, "x".repeat(size)));
     }
     String scope = "s".repeat(500);
-    Checkpoint start = new Checkpoint(Samples.position(0), FIRST, "rs0-id", scope, "");
+    Checkpoint start = Checkpoint.initial(Samples.position(0), FIRST, "rs0-id", scope);
     parcel.send(start.at(Samples.position(2))).await();
     assertThat(StreamReader.header(reader().message(2), "Millrace-State")).isEmpty();
     Optional<Checkpoint> next = sink().fence(SECOND, Optional.of(start));
@@ -233,7 +233,7 @@ abstract class JetStreamDeliveryCases extends JetStreamFixture {
     JetStreamSink first = sink();
     first.fence(FIRST, Optional.empty());
     send(first, Samples.start(FIRST), inserts(1, 5)).await();
-    Checkpoint set = new Checkpoint(Samples.position(2), SECOND, "rs0-id", "scope", "");
+    Checkpoint set = Checkpoint.initial(Samples.position(2), SECOND, "rs0-id", "scope");
     JetStreamSink again = sink();
     Checkpoint back = again.fence(SECOND, Optional.of(set)).orElseThrow();
     Checkpoint eight = send(again, back, inserts(3, 8)).await();
@@ -250,7 +250,7 @@ abstract class JetStreamDeliveryCases extends JetStreamFixture {
     JetStreamSink first = sink();
     first.fence(FIRST, Optional.empty());
     Checkpoint five = send(first, Samples.start(FIRST), inserts(1, 5)).await();
-    Checkpoint set = new Checkpoint(Samples.position(2), SECOND, "rs0-id", "scope", "");
+    Checkpoint set = Checkpoint.initial(Samples.position(2), SECOND, "rs0-id", "scope");
     JetStreamSink again = sink();
     Checkpoint back = again.fence(SECOND, Optional.of(set)).orElseThrow();
     Checkpoint after = send(again, back, inserts(3, 5)).await();

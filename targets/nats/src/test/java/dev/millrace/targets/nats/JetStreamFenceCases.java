@@ -49,7 +49,7 @@ abstract class JetStreamFenceCases extends JetStreamFixture {
     JetStreamSink sink = sink();
     sink.fence(FIRST, Optional.empty());
     Checkpoint five = send(sink, Samples.start(FIRST), inserts(1, 5)).await();
-    Checkpoint set = new Checkpoint(Samples.position(2), SECOND, "", "", "");
+    Checkpoint set = Checkpoint.initial(Samples.position(2), SECOND);
     assertThat(sink().fence(new Term(3), Optional.of(set))).contains(set.marked(five.mark()));
   }
 
@@ -68,14 +68,14 @@ abstract class JetStreamFenceCases extends JetStreamFixture {
     reader.make(StreamConfiguration.builder().subjects(stream + ".>"));
     reader.publish(
         stream + ".docs.insert.7", new Headers().put("Nats-Msg-Id", Samples.token(7)), "{}");
-    Checkpoint left = new Checkpoint(Samples.position(9), Term.NONE, "", "", "");
+    Checkpoint left = Checkpoint.initial(Samples.position(9), Term.NONE);
     for (Optional<Checkpoint> stored : List.of(Optional.<Checkpoint>empty(), Optional.of(left))) {
       Checkpoint next = sink().fence(FIRST, stored).orElseThrow();
       assertThat(next.position()).isEqualTo(Samples.position(7));
       assertThat(next.scope()).isEmpty();
       assertThat(next.mark()).contains("\"sequence\": 1");
     }
-    Checkpoint set = new Checkpoint(Samples.position(3), FIRST, "rs", "", "");
+    Checkpoint set = Checkpoint.initial(Samples.position(3), FIRST, "rs", "");
     assertThat(sink().fence(SECOND, Optional.of(set)).map(Checkpoint::position))
         .contains(Samples.position(3));
   }
@@ -103,7 +103,7 @@ abstract class JetStreamFenceCases extends JetStreamFixture {
     Checkpoint next = sink().fence(SECOND, Optional.of(one)).orElseThrow();
     assertThat(next.position()).isEqualTo(Samples.position(2));
     assertThat(next.scope()).isEqualTo("scope");
-    Checkpoint set = new Checkpoint(Samples.position(0), SECOND, "", "", "");
+    Checkpoint set = Checkpoint.initial(Samples.position(0), SECOND);
     assertThat(sink().fence(new Term(3), Optional.of(set)).map(Checkpoint::position))
         .contains(Samples.position(0));
     Headers higher = new Headers().put("Nats-Msg-Id", Samples.token(3)).put("Millrace-Term", "9");
@@ -166,7 +166,7 @@ abstract class JetStreamFenceCases extends JetStreamFixture {
     assertThat(failure.message()).contains("millrace position set --now");
     assertThat(sink().fence(SECOND, Optional.empty())).as("copied anew").isEmpty();
     // An operator's position makes no claim on the stream.
-    Checkpoint set = new Checkpoint(Samples.position(5), SECOND, "", "", "");
+    Checkpoint set = Checkpoint.initial(Samples.position(5), SECOND);
     assertThat(sink().fence(new Term(3), Optional.of(set)).map(Checkpoint::position))
         .contains(Samples.position(5));
   }

@@ -37,7 +37,7 @@ public final class Samples {
 
   /** What a pipeline has before its first parcel. */
   static Checkpoint start(Term term) {
-    return new Checkpoint(position(0), term, "rs0-id", "scope", "");
+    return Checkpoint.initial(position(0), term, "rs0-id", "scope");
   }
 
   static BsonDocument event(int n, Operation operation, String collection) {

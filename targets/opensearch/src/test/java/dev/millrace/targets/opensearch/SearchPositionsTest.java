@@ -79,7 +79,7 @@ class SearchPositionsTest extends CheckpointStoreContractTest {
 
       Optional<Checkpoint> own = earlier.read().flatMap(Stored::checkpoint);
       Checkpoint later = next(open().begin(OTHER).term());
-      open().save(new Checkpoint(later.position(), later.term(), "", "other collections", ""));
+      open().save(Checkpoint.initial(later.position(), later.term(), "", "other collections"));
       assertThat(both.begin(OWNER).checkpoint()).isEqualTo(own);
     }
   }

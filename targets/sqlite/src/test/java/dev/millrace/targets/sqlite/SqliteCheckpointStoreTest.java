@@ -138,7 +138,7 @@ class SqliteCheckpointStoreTest extends CheckpointCostContractTest {
           """);
     }
     Checkpoint old =
-        new Checkpoint(Position.of("826553F100000000022B0229296E04"), term, "d", "s", "");
+        Checkpoint.initial(Position.of("826553F100000000022B0229296E04"), term, "d", "s");
     assertThat(open().read().orElseThrow().checkpoint()).contains(old);
     CheckpointStore store = open();
     assertThat(store.begin(OTHER).checkpoint()).contains(old);

@@ -116,7 +116,7 @@ public final class WayBackStart {
       CopyState copy =
           new CopyState(
               true, 0, false, copies, start.clusterTime(), 0, false, CopyState.Edits.NONE);
-      return new Checkpoint(start, Term.NONE, "", "", "", copy);
+      return Checkpoint.initial(start, Term.NONE).with(copy);
     }
   }
 

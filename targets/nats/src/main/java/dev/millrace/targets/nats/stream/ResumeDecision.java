@@ -130,7 +130,7 @@ public final class ResumeDecision {
   private Checkpoint checkpointAt(Position position, Term term) {
     return stored
         .map(it -> it.at(position).in(term).withExactness(null))
-        .orElseGet(() -> new Checkpoint(position, term, "", "", ""));
+        .orElseGet(() -> Checkpoint.initial(position, term));
   }
 
   /**

@@ -16,7 +16,7 @@ class StreamRecognitionTest {
   private static final StreamMark STORED = new StreamMark("s", "then", 10);
 
   private static Checkpoint checkpoint(int position, String mark) {
-    return new Checkpoint(Samples.position(position), new Term(1), "rs0", "scope", mark);
+    return Checkpoint.initial(Samples.position(position), new Term(1), "rs0", "scope").marked(mark);
   }
 
   private static StreamView stream(long first, long last, String config) {
