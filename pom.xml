@@ -566,11 +566,9 @@
                     <include>dev.millrace.sink.Sink</include>
                     <include>dev.millrace.sink.SinkDefaults</include>
                     <include>dev.millrace.table.TableView</include>
-                    <include>dev.millrace.targets.DeadLetterTarget</include>
                     <include>dev.millrace.targets.Target</include>
                     <include>dev.millrace.targets.TargetDefaults</include>
                     <include>dev.millrace.targets.TargetType</include>
-                    <include>dev.millrace.targets.VerifiableTarget</include>
                     <include>dev.millrace.writer.TableTarget</include>
                     <include>dev.millrace.writer.TargetWithTables</include>
                     <include>dev.millrace.writer.storage.TableStorage</include>

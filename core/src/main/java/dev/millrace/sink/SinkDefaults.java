@@ -103,13 +103,18 @@ public interface SinkDefaults {
    * Whether the sink obeys {@link Change.Reset#keepsRows} and {@link Change.Swept#keepsRows}. These
    * flags forbid removing rows whose documents no longer exist. If the sink does not obey them, the
    * engine sends neither {@code Reset} nor {@code Swept} for a snapshot that must keep such rows.
-   * The exception is the {@code Reset} that ends a suspension (see {@code SuspendingSink}).
+   * The exception is the {@code Reset} that ends a suspension (see {@link #suspended}).
    */
   default boolean handlesKeptRows() {
     return false;
   }
 
-  /** See {@link TableSink}. */
+  /**
+   * Returns the collections of which the target may have rows, including rows of other writers. A
+   * sink overrides it if it stores the current state of each document, rather than a log of
+   * changes. Called after {@link Sink#fence} if no snapshot progress is stored. The snapshots of
+   * these collections then remove rows whose documents no longer exist.
+   */
   default Set<Namespace> collections() {
     return Set.of();
   }
@@ -159,17 +164,43 @@ public interface SinkDefaults {
     return List.of();
   }
 
-  /** See {@link DeadLetterSink}. */
+  /** The number of documents whose newest state the target has rejected. Thread-safe. */
   default long deadLetters() {
     return 0;
   }
 
-  /** See {@link DeadLetterSink}. */
+  /**
+   * Returns the {@code _id}s of at most 1,000 dead letters that are worth a retry. Successive calls
+   * rotate through all of them. The engine reads these documents again and delivers them as {@link
+   * Change.Renewed}. Called after {@link Sink#fence}, possibly while a batch is in flight.
+   */
   default Map<Namespace, List<BsonValue>> rejected() {
     return Map.of();
   }
 
-  /** See {@link SuspendingSink}. */
+  /**
+   * Returns the suspended collections, each with the reason and the remedy. Called after each
+   * batch. Thread-safe.
+   *
+   * <p>A sink may skip a collection whose table rejects all writes, so that the others continue.
+   * The collection is <em>suspended</em> while the sink skips its changes. The engine starts new
+   * snapshots of that collection, with growing pauses, unless {@link #bookmarks} has a position
+   * from which the skipped changes can be replayed. Such a sink must follow these rules:
+   *
+   * <ul>
+   *   <li>Suspend only if the checkpoint shows that the pipeline takes snapshots.
+   *   <li>Store the suspension, with the position of the batch, no later than the checkpoint that
+   *       covers the first skipped change. Read it again in {@link Sink#fence}.
+   *   <li>Skip everything of the collection until a {@link Change.Reset} arrives whose {@code
+   *       generation().since()}, the earliest time at which the snapshot reads, is not before that
+   *       position. Only such a snapshot covers all skipped changes. End the suspension together
+   *       with that reset.
+   *   <li>End the suspension if a drop removes the rows. Move it with a successful rename.
+   *   <li>Store a {@link Change.Committed} as not consistent while {@link
+   *       dev.millrace.model.CopyState#isMissingAny} is true: the engine may not know of the
+   *       suspension yet.
+   * </ul>
+   */
   default Map<Namespace, String> suspended() {
     return Map.of();
   }

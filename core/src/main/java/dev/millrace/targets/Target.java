@@ -11,9 +11,8 @@ import java.util.List;
  * The configured target of one pipeline. Implement it as a record: a reload restarts the pipeline
  * if the new target does not equal the old one.
  *
- * <p>Only {@link #type} and {@link #open(String)} are required. {@link TransactionalTarget}, {@link
- * DeadLetterTarget}, {@link VerifiableTarget}, {@link MovableTarget} and {@link ColumnTarget} add
- * optional abilities. {@link TargetDefaults} has the remaining options.
+ * <p>Only {@link #type} and {@link #open(String)} are required. {@link TransactionalTarget} and
+ * {@link ColumnTarget} add optional abilities. {@link TargetDefaults} has the remaining options.
  *
  * <p>Any thread may call the methods, repeatedly. The caller closes what they open. They report
  * errors as a {@link MillraceException}, whose {@link Failure} decides whether Millrace retries.

@@ -154,12 +154,18 @@ public interface TargetDefaults {
         "`checkpoint: sink` requires a target that stores documents and resume position together");
   }
 
-  /** See {@link DeadLetterTarget}. */
+  /**
+   * Opens the dead letters of a pipeline, which users list and replay; empty if this configuration
+   * stores none.
+   */
   default Optional<DeadLetterStore> deadLetters(String pipeline) {
     return Optional.empty();
   }
 
-  /** See {@link VerifiableTarget}. */
+  /**
+   * Opens the stored documents, which {@code millrace verify} compares with the source; empty if
+   * this configuration does not allow that.
+   */
   default Optional<TableView> tables(String pipeline) {
     return Optional.empty();
   }
@@ -172,7 +178,10 @@ public interface TargetDefaults {
     return false;
   }
 
-  /** See {@link MovableTarget}. */
+  /**
+   * Opens the cut-over of a pipeline, with which {@code millrace cutover} lets the target replace
+   * the source; empty if this configuration does not allow one.
+   */
   default Optional<Cutover> cutover(String pipeline, Cutover.Followed source) {
     return Optional.empty();
   }

@@ -3,7 +3,7 @@
  * commands.
  *
  * <p>Start at {@code TargetType}, which describes a kind of target, and at {@code Target}, the
- * configured target of one pipeline. Interfaces such as {@code VerifiableTarget} add optional
+ * configured target of one pipeline. Interfaces such as {@code TransactionalTarget} add optional
  * abilities.
  */
 package dev.millrace.targets;

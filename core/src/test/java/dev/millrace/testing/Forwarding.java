@@ -13,10 +13,7 @@ import dev.millrace.owner.internal.ExclusiveSink;
 import dev.millrace.owner.internal.OwningSink;
 import dev.millrace.owner.internal.SeizingSink;
 import dev.millrace.sink.BufferingSink;
-import dev.millrace.sink.DeadLetterSink;
 import dev.millrace.sink.Sink;
-import dev.millrace.sink.SuspendingSink;
-import dev.millrace.sink.TableSink;
 import dev.millrace.sink.internal.RecoveringSink;
 import dev.millrace.sink.internal.TimedSink;
 import dev.millrace.sink.internal.sweep.SweepingSink;
@@ -75,14 +72,11 @@ public final class Forwarding<T> {
           Sink.class,
               List.of(
                   BufferingSink.class,
-                  DeadLetterSink.class,
                   ExclusiveSink.class,
                   OwningSink.class,
                   RecoveringSink.class,
                   SeizingSink.class,
-                  SuspendingSink.class,
                   SweepingSink.class,
-                  TableSink.class,
                   TimedSink.class));
 
   private final Class<T> type;

@@ -3,8 +3,7 @@ package dev.millrace.writer;
 import dev.millrace.model.LastingSetting;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.internal.rules.RowSettings;
-import dev.millrace.targets.DeadLetterTarget;
-import dev.millrace.targets.VerifiableTarget;
+import dev.millrace.targets.Target;
 import java.util.List;
 import java.util.Map;
 
@@ -12,7 +11,7 @@ import java.util.Map;
  * A target that stores collections in tables. The default methods derive its properties, such as
  * whether it uses soft deletes, from the settings in {@link #tables()}.
  */
-public interface TargetWithTables extends DeadLetterTarget, VerifiableTarget {
+public interface TargetWithTables extends Target {
   /** Returns the settings of the tables, such as their names and soft deletes. */
   TableOptions tables();
 

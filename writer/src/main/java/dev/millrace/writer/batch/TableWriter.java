@@ -7,9 +7,7 @@ import dev.millrace.owner.internal.FilledTable;
 import dev.millrace.owner.internal.OwnerStore;
 import dev.millrace.owner.internal.OwningSink;
 import dev.millrace.owner.internal.TableGuard;
-import dev.millrace.sink.DeadLetterSink;
-import dev.millrace.sink.SuspendingSink;
-import dev.millrace.sink.TableSink;
+import dev.millrace.sink.Sink;
 import dev.millrace.sink.internal.RecoveringSink;
 import dev.millrace.sink.internal.sweep.SweepCheck;
 import dev.millrace.sink.internal.sweep.SweepingSink;
@@ -25,8 +23,7 @@ import java.util.Set;
  * BatchSteps}.
  */
 @Unlisted
-public abstract class TableWriter
-    implements TableSink, DeadLetterSink, SuspendingSink, RecoveringSink, SweepingSink, OwningSink {
+public abstract class TableWriter implements Sink, RecoveringSink, SweepingSink, OwningSink {
   private final TableOptions options;
   private volatile SweepCheck sweepCheck = SweepCheck.NONE;
   private volatile TableGuard guard = TableGuard.NONE;

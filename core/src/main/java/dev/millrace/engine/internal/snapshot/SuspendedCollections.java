@@ -20,10 +20,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Schedules the repair of the collections that a {@link dev.millrace.sink.SuspendingSink} has
- * suspended. If the target has a valid {@link Bookmark}, {@link CatchUp} delivers the missed
- * changes. Otherwise the collection gets a new snapshot. Only such a repair shows whether the table
- * accepts writes again. Each time that it does not, the pause before the next repair doubles.
+ * Schedules the repair of the collections that a sink has {@linkplain
+ * dev.millrace.sink.Sink#suspended suspended}. If the target has a valid {@link Bookmark}, {@link
+ * CatchUp} delivers the missed changes. Otherwise the collection gets a new snapshot. Only such a
+ * repair shows whether the table accepts writes again. Each time that it does not, the pause before
+ * the next repair doubles.
  *
  * <p>The target's report, its list of suspended collections, describes acknowledged batches only.
  * So it is ignored for a collection whose snapshot began or ended in a later batch.

@@ -14,10 +14,8 @@ import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
 import dev.millrace.table.TableView;
-import dev.millrace.targets.DeadLetterTarget;
 import dev.millrace.targets.TransactionalTarget;
 import dev.millrace.targets.Trial;
-import dev.millrace.targets.VerifiableTarget;
 import dev.millrace.targets.kafka.client.KafkaProbe;
 import dev.millrace.targets.kafka.settings.Compression;
 import dev.millrace.targets.kafka.settings.HeaderForm;
@@ -45,12 +43,7 @@ record KafkaTarget(
     int replicas,
     MisfitPolicy misfits,
     Map<String, Secret> properties)
-    implements ExclusiveTarget,
-        KafkaSettings,
-        TransactionalTarget,
-        DeadLetterTarget,
-        VerifiableTarget,
-        RemovableTarget {
+    implements ExclusiveTarget, KafkaSettings, TransactionalTarget, RemovableTarget {
 
   KafkaTarget {
     servers = List.copyOf(servers);

@@ -17,11 +17,8 @@ import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableView;
 import dev.millrace.targets.Cutover;
-import dev.millrace.targets.DeadLetterTarget;
-import dev.millrace.targets.MovableTarget;
 import dev.millrace.targets.TransactionalTarget;
 import dev.millrace.targets.Trial;
-import dev.millrace.targets.VerifiableTarget;
 import dev.millrace.targets.mongodb.client.MongoSettings;
 import dev.millrace.targets.mongodb.client.TargetClient;
 import dev.millrace.targets.mongodb.client.TargetNames;
@@ -62,11 +59,7 @@ public record MongoTarget(
     boolean definitions,
     AlteredFields altered,
     Optional<String> wayBackOf)
-    implements TransactionalTarget,
-        DeadLetterTarget,
-        VerifiableTarget,
-        MovableTarget,
-        RemovableTarget {
+    implements TransactionalTarget, RemovableTarget {
   public MongoTarget {
     namespaces = Map.copyOf(namespaces);
   }

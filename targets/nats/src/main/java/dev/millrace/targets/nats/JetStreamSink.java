@@ -14,8 +14,8 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.owner.internal.ExclusiveSink;
 import dev.millrace.owner.internal.PipelineIdentity;
-import dev.millrace.sink.DeadLetterSink;
 import dev.millrace.sink.Parcel;
+import dev.millrace.sink.Sink;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.sink.internal.RecoveringSink;
 import dev.millrace.targets.nats.connection.NatsSession;
@@ -72,7 +72,7 @@ import org.slf4j.LoggerFactory;
  * <p>The sink never reconnects. It fails if the outcome of a write is unknown, and the next start
  * reads the position from the stream.
  */
-public final class JetStreamSink implements DeadLetterSink, RecoveringSink, ExclusiveSink {
+public final class JetStreamSink implements Sink, RecoveringSink, ExclusiveSink {
   private static final Logger LOG = LoggerFactory.getLogger(JetStreamSink.class);
 
   private final NatsTarget config;

@@ -11,7 +11,7 @@ import dev.millrace.removal.internal.RemovableTarget;
 import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
-import dev.millrace.targets.DeadLetterTarget;
+import dev.millrace.targets.Target;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.nats.connection.NatsProbe;
 import dev.millrace.targets.nats.connection.NatsSession;
@@ -51,7 +51,7 @@ public record NatsTarget(
     boolean expectsReplicas,
     String domain,
     MessageKinds kinds)
-    implements DeadLetterTarget, ExclusiveTarget, RemovableTarget {
+    implements Target, ExclusiveTarget, RemovableTarget {
   /**
    * Creates a target that checks the replicas of an existing stream only if {@code replicas} is not
    * 1.

@@ -15,7 +15,6 @@ import dev.millrace.model.Term;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
-import dev.millrace.sink.SuspendingSink;
 import dev.millrace.sql.ColumnSetup;
 import dev.millrace.sql.Reading;
 import dev.millrace.table.TableOptions;
@@ -143,7 +142,7 @@ class PostgresRoundTripsTest {
 
     assertThat(deliver(sink, updates(3, 7))).isLessThan(20);
 
-    assertThat(((SuspendingSink) sink).suspended()).containsOnlyKeys(COLLECTIONS.get(17));
+    assertThat(sink.suspended()).containsOnlyKeys(COLLECTIONS.get(17));
     assertThat(reading.documents(COLLECTIONS.get(16))).containsOnlyKeys("1", "2", "3");
     assertThat(reading.documents(COLLECTIONS.get(18))).containsOnlyKeys("1", "2", "3");
   }
@@ -163,7 +162,7 @@ class PostgresRoundTripsTest {
             update(lacking, 3, 0),
             update(COLLECTIONS.get(1), 2, 7)));
 
-    assertThat(((SuspendingSink) sink).suspended()).containsOnlyKeys(lacking);
+    assertThat(sink.suspended()).containsOnlyKeys(lacking);
   }
 
   @Test

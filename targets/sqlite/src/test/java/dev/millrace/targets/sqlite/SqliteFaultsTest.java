@@ -12,7 +12,6 @@ import dev.millrace.sql.SqlCheckpointStore;
 import dev.millrace.sql.SqlSink;
 import dev.millrace.sql.database.Database;
 import dev.millrace.sql.database.Dialect;
-import dev.millrace.targets.DeadLetterTarget;
 import dev.millrace.targets.Target;
 import dev.millrace.targets.TransactionalTarget;
 import dev.millrace.testing.GuardsData;
@@ -78,7 +77,7 @@ class SqliteFaultsTest extends FaultContractTest {
   }
 
   private record FaultyFile(SqliteFolder place, JdbcFaults faults)
-      implements TransactionalTarget, DeadLetterTarget, SqlCheckpointStore.Place {
+      implements TransactionalTarget, SqlCheckpointStore.Place {
     @Override
     public String type() {
       return SqliteType.NAME;

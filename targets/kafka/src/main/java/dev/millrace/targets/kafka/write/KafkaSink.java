@@ -13,10 +13,9 @@ import dev.millrace.model.Term;
 import dev.millrace.owner.internal.ExclusiveSink;
 import dev.millrace.owner.internal.PipelineIdentity;
 import dev.millrace.owner.internal.SeizingSink;
-import dev.millrace.sink.DeadLetterSink;
 import dev.millrace.sink.Delivery;
 import dev.millrace.sink.Parcel;
-import dev.millrace.sink.SuspendingSink;
+import dev.millrace.sink.Sink;
 import dev.millrace.sink.WrittenBeside;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.sink.internal.RecoveringSink;
@@ -72,12 +71,7 @@ import org.slf4j.LoggerFactory;
  * state, which shows whether the last transaction was committed.
  */
 public final class KafkaSink
-    implements DeadLetterSink,
-        SuspendingSink,
-        RecoveringSink,
-        SweepingSink,
-        SeizingSink,
-        ExclusiveSink {
+    implements Sink, RecoveringSink, SweepingSink, SeizingSink, ExclusiveSink {
   private static final Logger LOG = LoggerFactory.getLogger(KafkaSink.class);
 
   private final KafkaSettings config;
