@@ -45,7 +45,9 @@ class LargeOffsetsTest {
   }
 
   private Checkpoint checkpoint() {
-    return Checkpoint.initial(POSITION, Term.NONE).with(new CopyState(true, ++revision, true, collections, 1, 0, false, CopyState.Edits.NONE));
+    return Checkpoint.initial(POSITION, Term.NONE)
+        .with(
+            new CopyState(true, ++revision, true, collections, 1, 0, false, CopyState.Edits.NONE));
   }
 
   private void store(List<Entry> entries) {

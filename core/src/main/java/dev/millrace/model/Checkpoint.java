@@ -49,8 +49,8 @@ public record Checkpoint(
   public static final int FORMAT = 2;
 
   /**
-   * Returns a checkpoint without a mark, snapshots, settings, landmark or exactness. To
-   * change an existing checkpoint, use its methods, which keep these.
+   * Returns a checkpoint without a mark, snapshots, settings, landmark or exactness. To change an
+   * existing checkpoint, use its methods, which keep these.
    */
   public static Checkpoint initial(Position position, Term term, String deployment, String scope) {
     return new Checkpoint(position, term, deployment, scope, "", CopyState.NONE, "", null, null);

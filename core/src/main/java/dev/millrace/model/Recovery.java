@@ -49,7 +49,18 @@ public record Recovery(
     boolean repeats,
     FilterCheck filterCheck,
     @Nullable String sharedIdsFoundBy) {
-  public static final Recovery NONE = new Recovery(null, false, null, false, ClusterTime.NONE, false, false, false, FilterCheck.PASSED, null);
+  public static final Recovery NONE =
+      new Recovery(
+          null,
+          false,
+          null,
+          false,
+          ClusterTime.NONE,
+          false,
+          false,
+          false,
+          FilterCheck.PASSED,
+          null);
 
   /**
    * The changes that a suspended collection has missed: all after this position, for the collection

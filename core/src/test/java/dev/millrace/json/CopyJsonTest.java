@@ -81,7 +81,9 @@ class CopyJsonTest {
 
   @Test
   void writesTheKindOfEveryMark() {
-    assertThat(written(out -> CopyJson.write(new Change.Reset(ORDERS, GENERATION, false), JsonMode.RELAXED, out)))
+    assertThat(
+            written(out ->
+                CopyJson.write(new Change.Reset(ORDERS, GENERATION, false), JsonMode.RELAXED, out)))
         .isEqualTo(
             """
             {"operationType": "reset", "ns": {"db": "shop", "coll": "or\\"ders"}, \
@@ -93,13 +95,16 @@ class CopyJsonTest {
             {"operationType": "swept", "ns": {"db": "shop", "coll": "or\\"ders"}, \
             "generation": "82AA-1"}\
             """);
-    assertThat(written(out -> CopyJson.write(committed(true, "", "shop.a", "shop.b"), JsonMode.RELAXED, out)))
+    assertThat(
+            written(out ->
+                CopyJson.write(committed(true, "", "shop.a", "shop.b"), JsonMode.RELAXED, out)))
         .isEqualTo(
             """
             {"operationType": "commit", "clusterTime": {"$timestamp": {"t": 9, "i": 1}}, \
             "consistent": true, "reason": "", "excluded": ["shop.a", "shop.b"]}\
             """);
-    assertThat(written(out -> CopyJson.write(committed(false, "a \"copy\""), JsonMode.RELAXED, out)))
+    assertThat(
+            written(out -> CopyJson.write(committed(false, "a \"copy\""), JsonMode.RELAXED, out)))
         .endsWith("\"consistent\": false, \"reason\": \"a \\\"copy\\\"\", \"excluded\": []}");
   }
 

@@ -53,7 +53,13 @@ class CheckpointJsonTest {
     }
     TreeSet<String> added = new TreeSet<>(random.nextBoolean() ? Set.of(text()) : Set.of());
     CopyState.Edits edits = new CopyState.Edits(added, new TreeSet<>(), new TreeSet<>());
-    return Checkpoint.initial(Position.of("8200000001000000012B0229296E04"), new Term(1), text(), text()).marked(text()).with(count < 0 ? CopyState.NONE : new CopyState(true, 1, true, collections, 0, 0, false, edits));
+    return Checkpoint.initial(
+            Position.of("8200000001000000012B0229296E04"), new Term(1), text(), text())
+        .marked(text())
+        .with(
+            count < 0
+                ? CopyState.NONE
+                : new CopyState(true, 1, true, collections, 0, 0, false, edits));
   }
 
   @Test

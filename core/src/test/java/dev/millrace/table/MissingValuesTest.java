@@ -16,7 +16,8 @@ class MissingValuesTest {
     assertThat(missing.add(ORDERS, "visits.+49 30 1234.n", 2)).isFalse();
 
     assertThat(missing.of(ORDERS)).isEqualTo(Map.of("visits.*.n", 3L));
-    assertThat(ColumnAdvice.phrase(ORDERS, "visits.ann@example\\.org").toString()).contains("orders.FIELD`");
+    assertThat(ColumnAdvice.phrase(ORDERS, "visits.ann@example\\.org").toString())
+        .contains("orders.FIELD`");
   }
 
   @Test
@@ -44,7 +45,8 @@ class MissingValuesTest {
 
   @Test
   void quotesAFieldForTheShell() {
-    assertThat(ColumnAdvice.phrase(ORDERS, "it's $x").toString()).contains(" 'shop.orders.it'\\''s $x'`");
+    assertThat(ColumnAdvice.phrase(ORDERS, "it's $x").toString())
+        .contains(" 'shop.orders.it'\\''s $x'`");
   }
 
   @Test

@@ -67,7 +67,12 @@ public abstract class CheckpointStoreContractTest {
   }
 
   protected final Checkpoint next(Term term) {
-    return Checkpoint.initial(source.insert(NAMESPACE, new BsonDocument("_id", new BsonInt32(1))).event().position(), term, "a deployment", "a \"scope\" ü").marked("a mark");
+    return Checkpoint.initial(
+            source.insert(NAMESPACE, new BsonDocument("_id", new BsonInt32(1))).event().position(),
+            term,
+            "a deployment",
+            "a \"scope\" ü")
+        .marked("a mark");
   }
 
   private static void assertFailsWith(Class<? extends Failure> kind, ThrowingCallable action) {

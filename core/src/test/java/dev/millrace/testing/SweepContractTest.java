@@ -111,7 +111,8 @@ public abstract class SweepContractTest extends CopyContractTest {
   void acceptsANewSnapshotOfAnUnknownCollection() {
     Sink sink = started();
     Generation next = source.generation();
-    deliverCopy(sink, COPYING, SnapshotMarkers.reset(ORDERS, next), SnapshotMarkers.swept(ORDERS, next));
+    deliverCopy(
+        sink, COPYING, SnapshotMarkers.reset(ORDERS, next), SnapshotMarkers.swept(ORDERS, next));
     assertHolds(ORDERS);
     deliverCopy(sink, COPYING, source.read(ORDERS, doc(1, "a"), next));
     assertHolds(ORDERS, doc(1, "a"));
@@ -164,7 +165,8 @@ public abstract class SweepContractTest extends CopyContractTest {
         source.read(ORDERS, doc(6, "b"), next));
     deliverCopy(sink, COPYING, SnapshotMarkers.swept(ORDERS, next));
     assertHolds(ORDERS, doc(2, "b"), doc(5, "b"), doc(6, "b"));
-    deliverCopy(sink, COPYING, source.insert(ORDERS, doc(7, "c")), SnapshotMarkers.swept(ORDERS, next));
+    deliverCopy(
+        sink, COPYING, source.insert(ORDERS, doc(7, "c")), SnapshotMarkers.swept(ORDERS, next));
     assertHolds(ORDERS, doc(2, "b"), doc(5, "b"), doc(6, "b"), doc(7, "c"));
   }
 

@@ -175,7 +175,18 @@ class DisclosureTest {
   }
 
   private static CopyView.Collection blocked(String name, Reason reason) {
-    return new CopyView.Collection(new Namespace("shop", name), Status.UNREADABLE, reason.encoded(), 0, 1, 0, 1, 0, false, false, false);
+    return new CopyView.Collection(
+        new Namespace("shop", name),
+        Status.UNREADABLE,
+        reason.encoded(),
+        0,
+        1,
+        0,
+        1,
+        0,
+        false,
+        false,
+        false);
   }
 
   private static AuditView failingAudit(List<AuditView.Collection> collections) {

@@ -108,7 +108,18 @@ public final class FakePipeline implements PipelineHandle {
 
   private static CopyView.Collection collection(
       String name, Status status, String reason, long copied, long of, int complete, int ranges) {
-    return new CopyView.Collection(new Namespace("shop", name), status, reason, copied, of, complete, ranges, 0, false, false, false);
+    return new CopyView.Collection(
+        new Namespace("shop", name),
+        status,
+        reason,
+        copied,
+        of,
+        complete,
+        ranges,
+        0,
+        false,
+        false,
+        false);
   }
 
   @Override

@@ -242,7 +242,18 @@ abstract class PageFixture {
     List<CopyView.Collection> all = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       all.add(
-          new CopyView.Collection(new Namespace("shop", i == 7 ? EVIL : "tenant_" + i), i == 3 ? Status.PENDING : Status.DONE, "", i == 3 ? 400 : 1_000, 1_000, 0, 1, 0, false, false, false));
+          new CopyView.Collection(
+              new Namespace("shop", i == 7 ? EVIL : "tenant_" + i),
+              i == 3 ? Status.PENDING : Status.DONE,
+              "",
+              i == 3 ? 400 : 1_000,
+              1_000,
+              0,
+              1,
+              0,
+              false,
+              false,
+              false));
     }
     return new CopyView(
         true, true, all, new CommitPoint(0, false, "", List.of()), "", CopyState.Edits.NONE);
@@ -253,7 +264,8 @@ abstract class PageFixture {
   }
 
   static CopyView.Collection snapshot(String name, Status status, long copied, long estimated) {
-    return new CopyView.Collection(new Namespace("shop", name), status, "", copied, estimated, 0, 1, 0, false, false, false);
+    return new CopyView.Collection(
+        new Namespace("shop", name), status, "", copied, estimated, 0, 1, 0, false, false, false);
   }
 
   static ViewState viewWithoutIndex() {

@@ -147,7 +147,8 @@ abstract class PageStateCases extends PageFixture {
     await().untilAsserted(() -> assertThat(firstLine()).contains("snapshot").doesNotContain("%"));
     shop.copy =
         snapshots(
-            new CopyView.Collection(users.namespace(), Status.PENDING, "", 1, 9, 0, 1, 0, true, false, false));
+            new CopyView.Collection(
+                users.namespace(), Status.PENDING, "", 1, 9, 0, 1, 0, true, false, false));
     await().untilAsserted(() -> assertThat(firstLine()).contains("snapshot paused", "lag"));
     shop.copy = snapshots(users);
     await().untilAsserted(() -> assertThat(firstLine()).contains("running", "lag"));

@@ -19,7 +19,8 @@ class CopyProgressTest {
   private final SnapshotRates rates = new SnapshotRates();
 
   private static CopyView.Collection one(String name, Status status, long copied, boolean paused) {
-    return new CopyView.Collection(new Namespace("shop", name), status, "", copied, 3_000_000, 3, 8, 1, paused, false, false);
+    return new CopyView.Collection(
+        new Namespace("shop", name), status, "", copied, 3_000_000, 3, 8, 1, paused, false, false);
   }
 
   private static Map<String, CopyView> views(CopyView.Collection... collections) {

@@ -157,7 +157,8 @@ class CopyRequestsTest extends Scenario {
     Pipe pipe = pipe(target).following("a", "late");
     pipe.hooks.rowsPerChunk(10);
     pipe.start().awaitCommit(origin.time());
-    CompletableFuture<Void> again = pipe.supervisor().request(new CopyRequest.Again(List.of("a"), false));
+    CompletableFuture<Void> again =
+        pipe.supervisor().request(new CopyRequest.Again(List.of("a"), false));
     origin.rename("outside", "late").delete("late", 5);
     again.get(Patience.SECONDS, TimeUnit.SECONDS);
     pipe.awaitCommit(origin.time());

@@ -35,7 +35,8 @@ class ResumptionTest {
 
   private static Run run(Position position, CopyState copy) {
     return new Run(
-        Checkpoint.initial(position, new Term(4), "rs", "other/").with(copy), DeliveredChanges.NONE);
+        Checkpoint.initial(position, new Term(4), "rs", "other/").with(copy),
+        DeliveredChanges.NONE);
   }
 
   /** Whichever collections a task gets: of each change, either its run had it or the task will. */
@@ -89,7 +90,8 @@ class ResumptionTest {
     Position position = Position.of("82%016X2B0229296E04".formatted(77L));
     Run run =
         new Run(
-            Checkpoint.initial(position, new Term(4), "rs", SCOPE).with(COPIED), DeliveredChanges.NONE);
+            Checkpoint.initial(position, new Term(4), "rs", SCOPE).with(COPIED),
+            DeliveredChanges.NONE);
     Map<Namespace, Pointer> pointers = Map.of(name(1), new Pointer("r", 5));
     Resumption resumption =
         Resumption.of(new Stored(Set.of(name(1)), false, SCOPE, pointers, null, Map.of("r", run)));

@@ -138,7 +138,8 @@ class StepGuardTest {
 
     assertThat(guard.admit(List.of(new TableStep.Create(temporary)), having(temporary))).isEmpty();
     guard.committed();
-    assertThat(guard.admit(List.of(new TableStep.Rename(temporary, SALES, "1", false)), having(SALES)))
+    assertThat(
+            guard.admit(List.of(new TableStep.Rename(temporary, SALES, "1", false)), having(SALES)))
         .isEmpty();
     guard.committed();
 

@@ -397,7 +397,8 @@ class MongoSourceTest {
     try (Source source = r.now()) {
       Checkpoint here = checkpoint(source, source.opened());
       Checkpoint foreign =
-          Checkpoint.initial(here.position(), new Term(1), "0123456789abcdef01234567", here.scope());
+          Checkpoint.initial(
+              here.position(), new Term(1), "0123456789abcdef01234567", here.scope());
       assertThat(codeOfOpening(foreign)).isEqualTo("MR-POSITION-FOREIGN");
       String hex = "%016X".formatted(here.position().clusterTime() + (1000L << 32));
       Position future = Position.of("82" + hex + here.position().data().substring(18));

@@ -316,7 +316,8 @@ class PreflightTest {
   void rejectsAPositionOfAnotherDeployment() {
     MongoSourceOptions options = options(Lab.mongo().uri(), Lab.freshName("check"));
     Checkpoint foreign =
-        Checkpoint.initial(Position.of("82692000000000000" + "12B022C0100"), new Term(1), "another", "x");
+        Checkpoint.initial(
+            Position.of("82692000000000000" + "12B022C0100"), new Term(1), "another", "x");
     assertThat(new Preflight(options, Optional.empty()).position(foreign, false).code())
         .isEqualTo("MR-POSITION-FOREIGN");
   }

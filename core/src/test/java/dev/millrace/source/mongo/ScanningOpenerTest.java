@@ -330,7 +330,8 @@ class ScanningOpenerTest {
         CopyState.NEW.with(
             Map.of(named("orders"), CollectionCopy.pending(null, Generation.NONE, true)));
     Optional<Checkpoint> ofUnknown =
-        Optional.of(Checkpoint.initial(first.position(), first.term(), "", first.scope()).with(copy));
+        Optional.of(
+            Checkpoint.initial(first.position(), first.term(), "", first.scope()).with(copy));
 
     assertThatThrownBy(() -> open(opener(When.AUTO), ofUnknown))
         .hasMessageStartingWith("MR-POSITION-FOREIGN");
@@ -384,7 +385,8 @@ class ScanningOpenerTest {
   /** The checkpoint that a start would store. */
   private static Checkpoint start(SourceOpener opener, Optional<Checkpoint> stored) {
     try (Source it = open(opener, stored)) {
-      return Checkpoint.initial(it.opened(), new Term(1), it.deployment(), it.scope()).with(CopyState.NEW);
+      return Checkpoint.initial(it.opened(), new Term(1), it.deployment(), it.scope())
+          .with(CopyState.NEW);
     }
   }
 

@@ -216,7 +216,10 @@ class SchemaTypesTest {
   @CsvSource({"DELETE,true", "DROP,true", "RENAME,true", "CREATE,false"})
   void knowsWhetherATargetKeepsRows(Operation omitted, boolean keeps) {
     try (SchemaTypes types =
-        new SchemaTypes(options(Lab.mongo().uri()), EnumSet.complementOf(EnumSet.of(omitted)), Scanning.When.NEVER)) {
+        new SchemaTypes(
+            options(Lab.mongo().uri()),
+            EnumSet.complementOf(EnumSet.of(omitted)),
+            Scanning.When.NEVER)) {
       assertThat(types.omitsDeletes()).isEqualTo(keeps);
     }
   }

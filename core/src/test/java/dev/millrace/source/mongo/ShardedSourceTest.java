@@ -396,7 +396,10 @@ class ShardedSourceTest {
         Replica ours = replica(Mode.LOOKUP)) {
       MongoSourceOptions options = Replica.options(other.uri(), name, Mode.LOOKUP);
       Preflight check = new Preflight(options, Optional.empty());
-      assertThat(check.position(Reading.checkpoint(ours.source(), ours.source().opened()), false).code())
+      assertThat(
+              check
+                  .position(Reading.checkpoint(ours.source(), ours.source().opened()), false)
+                  .code())
           .isEqualTo("MR-POSITION-FOREIGN");
 
       other.createDatabase(name);
@@ -427,7 +430,10 @@ class ShardedSourceTest {
             .until(() -> other.run(remove).getString("state").getValue().equals("completed"));
         Awaitility.await()
             .untilAsserted(() ->
-                assertThat(check.position(Reading.checkpoint(replica.source(), start), false).message())
+                assertThat(
+                        check
+                            .position(Reading.checkpoint(replica.source(), start), false)
+                            .message())
                     .contains("a shard was removed"));
       }
       try (Replica later =

@@ -227,7 +227,10 @@ public final class StoppedPipeline implements AutoCloseable {
       Console console) {
     String old = previous.map(c -> PositionText.describe(c.position())).orElse("none");
     store.save(
-        Checkpoint.initial(position, begun.term(), source.deployment(), scopeToStore(previous, source)).with(previous.map(Checkpoint::copy).orElse(CopyState.NONE)).withSettings(previous.map(Checkpoint::settings).orElse("")));
+        Checkpoint.initial(
+                position, begun.term(), source.deployment(), scopeToStore(previous, source))
+            .with(previous.map(Checkpoint::copy).orElse(CopyState.NONE))
+            .withSettings(previous.map(Checkpoint::settings).orElse("")));
     LOG.info("pipeline {}: position set from {} to {}", pipeline.name(), old, position);
     console.out().println("pipeline    " + pipeline.name());
     console.out().println("was         " + old);

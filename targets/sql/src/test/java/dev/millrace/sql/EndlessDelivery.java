@@ -50,7 +50,8 @@ public final class EndlessDelivery {
   /** How tables are written if they have columns as {@link ColumnOptions.Choice} names it. */
   public static TableOptions tables(String columns) {
     return TableOptions.USUAL.with(
-        new ColumnOptions(Optional.of(ColumnOptions.Choice.valueOf(columns)), true, ColumnRules.USUAL));
+        new ColumnOptions(
+            Optional.of(ColumnOptions.Choice.valueOf(columns)), true, ColumnRules.USUAL));
   }
 
   /** Returns when it failed. */

@@ -245,7 +245,10 @@ public abstract class FieldColumnCases extends ColumnFixture {
     assertThat(columns()).containsExactly("id", "document", "version");
     assertThat(lines("SELECT document FROM customers")).containsExactly("{\"_id\": 1}");
     close();
-    assertThatThrownBy(() -> open(new ColumnOptions(Optional.of(ColumnOptions.Choice.TYPED), true, ColumnRules.USUAL)))
+    assertThatThrownBy(() ->
+            open(
+                new ColumnOptions(
+                    Optional.of(ColumnOptions.Choice.TYPED), true, ColumnRules.USUAL)))
         .isInstanceOf(MillraceException.class)
         .hasMessageContaining(place().dialect().code("COLUMNS"));
   }

@@ -389,7 +389,8 @@ public abstract class RelatedTableCases extends ColumnFixture {
     Generation snapshot = source.generation();
     Change old =
         source.read(ORDERS, BsonDocument.parse("{_id: 'a', n: 1, items: [{sku: 'a1'}]}"), snapshot);
-    deliver(SnapshotMarkers.reset(ORDERS, snapshot), order("{_id: 'a', n: 2, items: [{sku: 'a2'}]}"));
+    deliver(
+        SnapshotMarkers.reset(ORDERS, snapshot), order("{_id: 'a', n: 2, items: [{sku: 'a2'}]}"));
     deliver(
         old,
         source.read(

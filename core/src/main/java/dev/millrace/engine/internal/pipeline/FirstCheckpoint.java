@@ -132,7 +132,16 @@ record FirstCheckpoint(Checkpoint checkpoint, Optional<DocumentTimes> documentTi
 
   private static Checkpoint checkpoint(
       History history, Term term, Source source, CopyState snapshots, SettingChanges settings) {
-    return new Checkpoint(history.opened(), term, history.deployment(), history.scope(), history.stored().map(Checkpoint::mark).orElse(""), snapshots, settings.toStore(), landmark(source, history.stored().filter(any -> history.continues()), snapshots.active()), null);
+    return new Checkpoint(
+        history.opened(),
+        term,
+        history.deployment(),
+        history.scope(),
+        history.stored().map(Checkpoint::mark).orElse(""),
+        snapshots,
+        settings.toStore(),
+        landmark(source, history.stored().filter(any -> history.continues()), snapshots.active()),
+        null);
   }
 
   private static void save(

@@ -19,8 +19,10 @@ class FormerNamesTest {
   @Test
   void aCheckpointKeepsAnyNameBesideItsOtherSettings() {
     Checkpoint plain =
-        Checkpoint.initial(Position.of(
-                    BsonDocument.parse("{_data: '826553F100000000012B022C01002900000000'}")), new Term(1))
+        Checkpoint.initial(
+                Position.of(
+                    BsonDocument.parse("{_data: '826553F100000000012B022C01002900000000'}")),
+                new Term(1))
             .withSettings("sink.table=x@1.2");
     FormerNames names =
         FormerNames.NONE.renamed(USERS, ODD).renamed(ODD, STAFF).renamed(USERS, ODD);

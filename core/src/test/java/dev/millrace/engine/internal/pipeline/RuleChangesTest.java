@@ -66,7 +66,9 @@ class RuleChangesTest {
     Position position = Position.ofScan(1L << 32 | 1L << 30);
     String settings = new SettingChanges(Optional.empty(), recorded.toSettings()).toStore();
     Checkpoint stored =
-        Checkpoint.initial(position, Term.NONE, "", before.fingerprint()).with(CopyState.NEW).withSettings(settings);
+        Checkpoint.initial(position, Term.NONE, "", before.fingerprint())
+            .with(CopyState.NEW)
+            .withSettings(settings);
     return new StartFacts.History(
         Optional.of(stored),
         Beginning.STORED,

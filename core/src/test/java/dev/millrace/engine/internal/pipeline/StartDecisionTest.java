@@ -132,7 +132,16 @@ class StartDecisionTest {
               ? new CopyState(true, 1, true, collections, 1, 1, true, CopyState.Edits.NONE, keptBy)
               : CopyState.NONE;
       Checkpoint checkpoint =
-          new Checkpoint(stored, new Term(1), storedDeployment, storedScope, "", progress, settings, landmark, null);
+          new Checkpoint(
+              stored,
+              new Term(1),
+              storedDeployment,
+              storedScope,
+              "",
+              progress,
+              settings,
+              landmark,
+              null);
       return new StartFacts(
           new StartFacts.History(
               isFirst ? Optional.empty() : Optional.of(checkpoint),

@@ -35,7 +35,8 @@ class ExactPointsTest {
   void waitsForTheLastEventOfAWindowWhenTheFrontierHasReachedItsTime() {
     long end = Fakes.position(2).clusterTime();
     Checkpoint start =
-        Checkpoint.initial(Fakes.position(0), new Term(1)).with(CopyState.over(Set.of()))
+        Checkpoint.initial(Fakes.position(0), new Term(1))
+            .with(CopyState.over(Set.of()))
             .withExactness(new Exactness(Fakes.position(0).clusterTime(), true));
     ExactPoints points = new ExactPoints(new Window(end), start);
 

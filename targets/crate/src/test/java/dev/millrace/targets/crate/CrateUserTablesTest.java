@@ -156,7 +156,11 @@ class CrateUserTablesTest extends CrateFixture {
     assertThat(rows("orders", "oid", "true")).hasSize(softDeletes ? 4 : 2);
 
     Generation next = source.generation();
-    deliver(sink, SnapshotMarkers.reset(ORDERS, next), reading(4, 1, 2), SnapshotMarkers.swept(ORDERS, next));
+    deliver(
+        sink,
+        SnapshotMarkers.reset(ORDERS, next),
+        reading(4, 1, 2),
+        SnapshotMarkers.swept(ORDERS, next));
     assertThat(readings(live)).containsExactly("4 1 2");
     assertThat(sink.deadLetters()).isZero();
   }

@@ -52,7 +52,10 @@ class IcebergOwnersTest extends LakeFixture {
         .contains("belongs to pipeline production");
 
     Generation next = source.generation();
-    commit(SnapshotMarkers.reset(ORDERS, next), put(ORDERS, 2, "other"), SnapshotMarkers.swept(ORDERS, next));
+    commit(
+        SnapshotMarkers.reset(ORDERS, next),
+        put(ORDERS, 2, "other"),
+        SnapshotMarkers.swept(ORDERS, next));
     assertThat(sink.suspended().get(ORDERS)).contains("belongs to pipeline production");
     assertThat(lake.values("orders")).containsExactly("1 owner");
   }

@@ -246,7 +246,11 @@ class KafkaLoginTest {
         .containsOnlyKeys(orders);
     source.highWater();
     assertThat(
-            deliver(config, copy, SnapshotMarkers.reset(orders, source.generation()), insert(orders, 3)))
+            deliver(
+                config,
+                copy,
+                SnapshotMarkers.reset(orders, source.generation()),
+                insert(orders, 3)))
         .isEmpty();
     assertThat(topics.records(orders.toString()))
         .extracting(it -> Topics.text(it.key()))

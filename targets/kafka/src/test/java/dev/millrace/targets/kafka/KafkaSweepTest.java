@@ -51,7 +51,8 @@ class KafkaSweepTest extends PipelineFixture {
     startWith(new SourceIds().has(0, 1, 2));
     Generation right = snapshotOf(0, 1, 2);
 
-    deliver(SnapshotMarkers.swept(users, new Generation(right.id(), right.since() + (3_600L << 32))));
+    deliver(
+        SnapshotMarkers.swept(users, new Generation(right.id(), right.since() + (3_600L << 32))));
 
     assertThat(keys(topic)).containsExactlyInAnyOrder("0", "1", "2");
     assertThat(sink.suspended()).containsOnlyKeys(users);

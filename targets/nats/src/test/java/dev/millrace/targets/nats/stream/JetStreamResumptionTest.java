@@ -28,7 +28,8 @@ class JetStreamResumptionTest {
   private static final Term OURS = new Term(5);
 
   private static Checkpoint checkpoint(int position, int term, StreamMark mark) {
-    return Checkpoint.initial(Samples.position(position), new Term(term), "rs0", "scope").marked(mark.toText());
+    return Checkpoint.initial(Samples.position(position), new Term(term), "rs0", "scope")
+        .marked(mark.toText());
   }
 
   private static Optional<Checkpoint> decide(Checkpoint stored, LastMessage tail) {
