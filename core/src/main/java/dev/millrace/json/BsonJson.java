@@ -1,5 +1,7 @@
 package dev.millrace.json;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import dev.millrace.internal.Unlisted;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -24,33 +26,35 @@ import org.bson.types.Decimal128;
 public final class BsonJson {
   static final byte[][] NOTHING = {};
 
-  private static final byte[] OPEN_OID = Ascii.of("{\"$oid\": \"");
-  private static final byte[] OPEN_INT = Ascii.of("{\"$numberInt\": \"");
-  private static final byte[] OPEN_LONG = Ascii.of("{\"$numberLong\": \"");
-  private static final byte[] OPEN_DOUBLE = Ascii.of("{\"$numberDouble\": \"");
-  private static final byte[] OPEN_DECIMAL = Ascii.of("{\"$numberDecimal\": \"");
-  private static final byte[] OPEN_DATE = Ascii.of("{\"$date\": \"");
-  private static final byte[] OPEN_DATE_LONG = Ascii.of("{\"$date\": {\"$numberLong\": \"");
-  private static final byte[] OPEN_BINARY = Ascii.of("{\"$binary\": {\"base64\": \"");
-  private static final byte[] SUB_TYPE = Ascii.of("\", \"subType\": \"");
-  private static final byte[] OPEN_REGEX = Ascii.of("{\"$regularExpression\": {\"pattern\": \"");
-  private static final byte[] OPTIONS = Ascii.of("\", \"options\": \"");
-  private static final byte[] OPEN_TIMESTAMP = Ascii.of("{\"$timestamp\": {\"t\": ");
-  private static final byte[] INCREMENT = Ascii.of(", \"i\": ");
-  private static final byte[] OPEN_CODE = Ascii.of("{\"$code\": \"");
-  private static final byte[] SCOPE = Ascii.of("\", \"$scope\": ");
-  private static final byte[] OPEN_SYMBOL = Ascii.of("{\"$symbol\": \"");
-  private static final byte[] OPEN_POINTER = Ascii.of("{\"$dbPointer\": {\"$ref\": \"");
-  private static final byte[] POINTER_ID = Ascii.of("\", \"$id\": ");
-  private static final byte[] UNDEFINED = Ascii.of("{\"$undefined\": true}");
-  private static final byte[] MIN_KEY = Ascii.of("{\"$minKey\": 1}");
-  private static final byte[] MAX_KEY = Ascii.of("{\"$maxKey\": 1}");
-  private static final byte[] TRUE = Ascii.of("true");
-  private static final byte[] FALSE = Ascii.of("false");
-  private static final byte[] NULL = Ascii.of("null");
-  private static final byte[] CLOSE_TEXT = Ascii.of("\"}");
-  private static final byte[] CLOSE_TEXT_TWICE = Ascii.of("\"}}");
-  private static final byte[] CLOSE_TWICE = Ascii.of("}}");
+  private static final byte[] OPEN_OID = "{\"$oid\": \"".getBytes(US_ASCII);
+  private static final byte[] OPEN_INT = "{\"$numberInt\": \"".getBytes(US_ASCII);
+  private static final byte[] OPEN_LONG = "{\"$numberLong\": \"".getBytes(US_ASCII);
+  private static final byte[] OPEN_DOUBLE = "{\"$numberDouble\": \"".getBytes(US_ASCII);
+  private static final byte[] OPEN_DECIMAL = "{\"$numberDecimal\": \"".getBytes(US_ASCII);
+  private static final byte[] OPEN_DATE = "{\"$date\": \"".getBytes(US_ASCII);
+  private static final byte[] OPEN_DATE_LONG =
+      "{\"$date\": {\"$numberLong\": \"".getBytes(US_ASCII);
+  private static final byte[] OPEN_BINARY = "{\"$binary\": {\"base64\": \"".getBytes(US_ASCII);
+  private static final byte[] SUB_TYPE = "\", \"subType\": \"".getBytes(US_ASCII);
+  private static final byte[] OPEN_REGEX =
+      "{\"$regularExpression\": {\"pattern\": \"".getBytes(US_ASCII);
+  private static final byte[] OPTIONS = "\", \"options\": \"".getBytes(US_ASCII);
+  private static final byte[] OPEN_TIMESTAMP = "{\"$timestamp\": {\"t\": ".getBytes(US_ASCII);
+  private static final byte[] INCREMENT = ", \"i\": ".getBytes(US_ASCII);
+  private static final byte[] OPEN_CODE = "{\"$code\": \"".getBytes(US_ASCII);
+  private static final byte[] SCOPE = "\", \"$scope\": ".getBytes(US_ASCII);
+  private static final byte[] OPEN_SYMBOL = "{\"$symbol\": \"".getBytes(US_ASCII);
+  private static final byte[] OPEN_POINTER = "{\"$dbPointer\": {\"$ref\": \"".getBytes(US_ASCII);
+  private static final byte[] POINTER_ID = "\", \"$id\": ".getBytes(US_ASCII);
+  private static final byte[] UNDEFINED = "{\"$undefined\": true}".getBytes(US_ASCII);
+  private static final byte[] MIN_KEY = "{\"$minKey\": 1}".getBytes(US_ASCII);
+  private static final byte[] MAX_KEY = "{\"$maxKey\": 1}".getBytes(US_ASCII);
+  private static final byte[] TRUE = "true".getBytes(US_ASCII);
+  private static final byte[] FALSE = "false".getBytes(US_ASCII);
+  private static final byte[] NULL = "null".getBytes(US_ASCII);
+  private static final byte[] CLOSE_TEXT = "\"}".getBytes(US_ASCII);
+  private static final byte[] CLOSE_TEXT_TWICE = "\"}}".getBytes(US_ASCII);
+  private static final byte[] CLOSE_TWICE = "}}".getBytes(US_ASCII);
 
   private BsonJson() {}
 

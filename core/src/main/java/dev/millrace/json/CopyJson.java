@@ -1,5 +1,7 @@
 package dev.millrace.json;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Change;
 import dev.millrace.model.ClusterTime;
@@ -28,18 +30,18 @@ import dev.millrace.model.RawValue;
  */
 @Unlisted
 public final class CopyJson {
-  private static final byte[] OPEN_ROW = Ascii.of("{\"_id\": {\"_copy\": ");
+  private static final byte[] OPEN_ROW = "{\"_id\": {\"_copy\": ".getBytes(US_ASCII);
   private static final byte[] ROW_TIME =
-      Ascii.of("}, \"operationType\": \"read\", \"clusterTime\": ");
+      "}, \"operationType\": \"read\", \"clusterTime\": ".getBytes(US_ASCII);
   private static final byte[] DELETE_TIME =
-      Ascii.of("}, \"operationType\": \"delete\", \"clusterTime\": ");
-  private static final byte[] DATABASE = Ascii.of(", \"ns\": {\"db\": ");
-  private static final byte[] COLLECTION = Ascii.of(", \"coll\": ");
-  private static final byte[] ROW_KEY = Ascii.of(", \"documentKey\": {\"_id\": ");
-  private static final byte[] ROW_DOCUMENT = Ascii.of("}, \"fullDocument\": ");
-  private static final byte[] OPEN_TIME = Ascii.of("{\"$timestamp\": {\"t\": ");
-  private static final byte[] OPEN_PLAIN_TIME = Ascii.of("{\"t\": ");
-  private static final byte[] INCREMENT = Ascii.of(", \"i\": ");
+      "}, \"operationType\": \"delete\", \"clusterTime\": ".getBytes(US_ASCII);
+  private static final byte[] DATABASE = ", \"ns\": {\"db\": ".getBytes(US_ASCII);
+  private static final byte[] COLLECTION = ", \"coll\": ".getBytes(US_ASCII);
+  private static final byte[] ROW_KEY = ", \"documentKey\": {\"_id\": ".getBytes(US_ASCII);
+  private static final byte[] ROW_DOCUMENT = "}, \"fullDocument\": ".getBytes(US_ASCII);
+  private static final byte[] OPEN_TIME = "{\"$timestamp\": {\"t\": ".getBytes(US_ASCII);
+  private static final byte[] OPEN_PLAIN_TIME = "{\"t\": ".getBytes(US_ASCII);
+  private static final byte[] INCREMENT = ", \"i\": ".getBytes(US_ASCII);
 
   private CopyJson() {}
 

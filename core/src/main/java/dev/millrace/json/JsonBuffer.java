@@ -1,5 +1,7 @@
 package dev.millrace.json;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import dev.millrace.internal.Unlisted;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -28,9 +30,9 @@ public final class JsonBuffer {
   private static final long ONES = 0x0101010101010101L;
   private static final long HIGH_BITS = 0x8080808080808080L;
 
-  private static final byte[] HEX = Ascii.of("0123456789abcdef");
+  private static final byte[] HEX = "0123456789abcdef".getBytes(US_ASCII);
   private static final byte[] BASE64 =
-      Ascii.of("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/");
+      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/".getBytes(US_ASCII);
   private static final byte[] TENS = new byte[100];
   private static final byte[] UNITS = new byte[100];
 

@@ -1,5 +1,7 @@
 package dev.millrace.json;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import dev.millrace.internal.Internal;
 import dev.millrace.internal.JsonSpans;
 import dev.millrace.internal.Unlisted;
@@ -23,9 +25,9 @@ import org.bson.types.Decimal128;
  */
 @Unlisted
 public final class PlainJson {
-  private static final byte[] TRUE = Ascii.of("true");
-  private static final byte[] FALSE = Ascii.of("false");
-  private static final byte[] NULL = Ascii.of("null");
+  private static final byte[] TRUE = "true".getBytes(US_ASCII);
+  private static final byte[] FALSE = "false".getBytes(US_ASCII);
+  private static final byte[] NULL = "null".getBytes(US_ASCII);
 
   /** Whole doubles below this limit are written as integers. */
   private static final double MAX_INTEGRAL = 1e15;

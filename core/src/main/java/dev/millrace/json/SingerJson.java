@@ -1,5 +1,7 @@
 package dev.millrace.json;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import dev.millrace.internal.Unlisted;
 import java.util.Arrays;
 import java.util.UUID;
@@ -17,12 +19,12 @@ import org.jspecify.annotations.Nullable;
 @Unlisted
 public final class SingerJson {
 
-  private static final byte[] NULL = Ascii.of("null");
-  static final byte[] ID = Ascii.of("_id");
-  private static final byte[] REFERENCE = Ascii.of("$ref");
-  private static final byte[] REFERENCE_ID = Ascii.of("$id");
-  private static final byte[] REFERENCE_DATABASE = Ascii.of("$db");
-  private static final byte[] MICROS = Ascii.of("000Z\"");
+  private static final byte[] NULL = "null".getBytes(US_ASCII);
+  static final byte[] ID = "_id".getBytes(US_ASCII);
+  private static final byte[] REFERENCE = "$ref".getBytes(US_ASCII);
+  private static final byte[] REFERENCE_ID = "$id".getBytes(US_ASCII);
+  private static final byte[] REFERENCE_DATABASE = "$db".getBytes(US_ASCII);
+  private static final byte[] MICROS = "000Z\"".getBytes(US_ASCII);
 
   private static final byte UUID_LEGACY = 0x03;
   private static final byte UUID = 0x04;

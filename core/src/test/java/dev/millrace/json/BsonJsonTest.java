@@ -1,5 +1,6 @@
 package dev.millrace.json;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -304,11 +305,11 @@ class BsonJsonTest {
   @Test
   void findsAFieldByItsWholeName() {
     byte[] bson = RandomBson.bytes(BsonDocument.parse("{ab: 1, a: 'x', _id: 7}"));
-    assertThat(BsonBytes.findField(bson, 0, Ascii.of("ab"))).isEqualTo(4);
-    int at = BsonBytes.findField(bson, 0, Ascii.of("_id"));
+    assertThat(BsonBytes.findField(bson, 0, "ab".getBytes(US_ASCII))).isEqualTo(4);
+    int at = BsonBytes.findField(bson, 0, "_id".getBytes(US_ASCII));
     assertThat(bson[at]).isEqualTo(BsonBytes.INT32);
     assertThat(BsonBytes.readInt32(bson, at + 5)).isEqualTo(7);
-    assertThat(BsonBytes.findField(bson, 0, Ascii.of("b"))).isEqualTo(-1);
+    assertThat(BsonBytes.findField(bson, 0, "b".getBytes(US_ASCII))).isEqualTo(-1);
   }
 
   /** Broken bytes end in the one exception or in some output, never in an index error or a loop. */
@@ -367,7 +368,7 @@ class BsonJsonTest {
   private String without(byte[] bson, String... names) {
     byte[][] skip = new byte[names.length][];
     for (int i = 0; i < names.length; i++) {
-      skip[i] = Ascii.of(names[i]);
+      skip[i] = names[i].getBytes(US_ASCII);
     }
     out.clear();
     BsonJson.documentWithout(skip, bson, 0, JsonMode.RELAXED, out);

@@ -1,5 +1,6 @@
 package dev.millrace.json;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,7 +14,7 @@ class JsonBufferTest {
     JsonBuffer out = new JsonBuffer(0);
     StringBuilder expected = new StringBuilder();
     for (int i = 0; i < 5_000; i++) {
-      out.ascii('[').number(i).ascii(", ").number(-1L << (i % 64)).raw(Ascii.of("]"));
+      out.ascii('[').number(i).ascii(", ").number(-1L << (i % 64)).raw("]".getBytes(US_ASCII));
       out.quoted("x\"é".repeat(i % 40));
       expected.append('[').append(i).append(", ").append(-1L << (i % 64)).append(']');
       expected.append('"').append("x\\\"é".repeat(i % 40)).append('"');

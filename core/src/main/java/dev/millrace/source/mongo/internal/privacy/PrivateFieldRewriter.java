@@ -1,5 +1,7 @@
 package dev.millrace.source.mongo.internal.privacy;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import dev.millrace.json.BsonBytes;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.json.MalformedBsonException;
@@ -34,11 +36,11 @@ public final class PrivateFieldRewriter {
 
   static final String MASKED = "***";
 
-  private static final byte[] FULL = ascii("fullDocument");
-  private static final byte[] BEFORE = ascii("fullDocumentBeforeChange");
-  private static final byte[] KEY = ascii("documentKey");
-  private static final byte[] DESCRIPTION = ascii("updateDescription");
-  private static final byte[] UPDATED = ascii("updatedFields");
+  private static final byte[] FULL = "fullDocument".getBytes(US_ASCII);
+  private static final byte[] BEFORE = "fullDocumentBeforeChange".getBytes(US_ASCII);
+  private static final byte[] KEY = "documentKey".getBytes(US_ASCII);
+  private static final byte[] DESCRIPTION = "updateDescription".getBytes(US_ASCII);
+  private static final byte[] UPDATED = "updatedFields".getBytes(US_ASCII);
 
   private final PrivateFields fields;
   private final boolean deployment;
@@ -55,10 +57,6 @@ public final class PrivateFieldRewriter {
     this.fields = fields;
     this.deployment = deployment;
     this.hash = new KeyedHash(fields.hashKey());
-  }
-
-  private static byte[] ascii(String text) {
-    return text.getBytes(StandardCharsets.US_ASCII);
   }
 
   /** Returns the document with its private fields hidden; the same object if none apply. */

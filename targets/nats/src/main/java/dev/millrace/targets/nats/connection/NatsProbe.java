@@ -1,5 +1,7 @@
 package dev.millrace.targets.nats.connection;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import dev.millrace.internal.log.LogContext;
 import dev.millrace.internal.net.TlsHello;
 import dev.millrace.model.Probe;
@@ -7,7 +9,6 @@ import dev.millrace.settings.Secret;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -52,7 +53,7 @@ public final class NatsProbe implements Probe {
           yield true;
         }
         case "ws" -> {
-          socket.getOutputStream().write(ascii("OPTIONS * HTTP/1.0\r\n\r\n"));
+          socket.getOutputStream().write("OPTIONS * HTTP/1.0\r\n\r\n".getBytes(US_ASCII));
           yield receives(socket, "HTTP");
         }
         default -> receives(socket, "INFO");
@@ -63,10 +64,7 @@ public final class NatsProbe implements Probe {
   }
 
   private static boolean receives(Socket socket, String prefix) throws IOException {
-    return Arrays.equals(socket.getInputStream().readNBytes(prefix.length()), ascii(prefix));
-  }
-
-  private static byte[] ascii(String text) {
-    return text.getBytes(StandardCharsets.US_ASCII);
+    return Arrays.equals(
+        socket.getInputStream().readNBytes(prefix.length()), prefix.getBytes(US_ASCII));
   }
 }

@@ -1,5 +1,7 @@
 package dev.millrace.targets.nats.message;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import dev.millrace.json.BsonBytes;
 import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
@@ -18,7 +20,7 @@ public final class MessageIds {
 
   private static final String REPEATED = ".again.";
   private static final int HASH_BYTES = 16;
-  private static final byte[] DATA = "_data".getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] DATA = "_data".getBytes(US_ASCII);
 
   private final String instanceId = NUID.nextGlobal();
   private final MessageDigest sha256;
@@ -58,7 +60,7 @@ public final class MessageIds {
    * @param attempt must differ for each repetition
    */
   public static byte[] repeated(byte[] original, long attempt) {
-    return ascii(new String(original, StandardCharsets.US_ASCII) + REPEATED + attempt);
+    return (new String(original, US_ASCII) + REPEATED + attempt).getBytes(US_ASCII);
   }
 
   /** Returns the id without the suffix that {@link #repeated} added. */
@@ -78,7 +80,7 @@ public final class MessageIds {
       lastNamespace = namespace;
       lastGeneration = generation;
     }
-    return ascii(lastPrefix + (key.length() <= MAX_KEY_LENGTH ? key : hash(key)));
+    return (lastPrefix + (key.length() <= MAX_KEY_LENGTH ? key : hash(key))).getBytes(US_ASCII);
   }
 
   /**
@@ -86,15 +88,11 @@ public final class MessageIds {
    * server must store these even if an earlier message had the same content.
    */
   public byte[] unique(String kind) {
-    return ascii(kind + '.' + instanceId + '.' + ++uniqueCount);
+    return (kind + '.' + instanceId + '.' + ++uniqueCount).getBytes(US_ASCII);
   }
 
   private String hash(String text) {
     byte[] hash = sha256.digest(text.getBytes(StandardCharsets.UTF_8));
     return HexFormat.of().formatHex(hash, 0, HASH_BYTES);
-  }
-
-  private static byte[] ascii(String text) {
-    return text.getBytes(StandardCharsets.US_ASCII);
   }
 }
