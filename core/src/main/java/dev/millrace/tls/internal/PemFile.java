@@ -1,7 +1,6 @@
 package dev.millrace.tls.internal;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_16;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -55,11 +54,14 @@ record PemFile(Path path, String content) {
     return content.startsWith("0") && !content.contains("-----BEGIN ");
   }
 
-  /** The text without what editors and templates add: a byte order mark, and indentation. */
+  /**
+   * The text without what editors and templates add. PEM is ASCII, so this leaves out all other
+   * bytes: byte-order marks, also those between joined files, and the zeros of UTF-16. A strict
+   * decoder would refuse the comments that {@code openssl pkcs12} writes in Latin-1.
+   */
   String text() {
-    boolean wide = content.startsWith("\u00ff\u00fe") || content.startsWith("\u00fe\u00ff");
-    return (wide ? new String(bytes(), UTF_16) : content)
-        .replace("\u00ef\u00bb\u00bf", "")
+    return content
+        .replaceAll("[^\\p{Print}\\s]", "")
         // `cat` joins the lines of two files if the first does not end with a line break.
         .replace("----------BEGIN ", "-----\n-----BEGIN ")
         .lines()

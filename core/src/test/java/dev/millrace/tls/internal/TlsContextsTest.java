@@ -1,6 +1,7 @@
 package dev.millrace.tls.internal;
 
 import static dev.millrace.testing.Authority.write;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -90,6 +91,8 @@ class TlsContextsTest {
         List.of(
             ("\ufeff" + pem.replace("\n", "\r\n")).getBytes(UTF_8),
             pem.getBytes(UTF_16),
+            ("\ufeff" + issued.key() + "\ufeff" + issued.certificate()).getBytes(UTF_8),
+            ("    friendlyName: Müller\n" + pem).getBytes(ISO_8859_1),
             pem.indent(4).getBytes(UTF_8),
             (issued.key().strip() + issued.certificate()).getBytes(UTF_8),
             ("Bag Attributes\n" + authority.certificate() + "ü\n" + pem).getBytes(UTF_8))) {
