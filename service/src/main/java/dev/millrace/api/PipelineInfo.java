@@ -61,7 +61,6 @@ public record PipelineInfo(
 
   public record View(
       String name,
-      String way,
       String method,
       String description,
       List<String> missingIndexes,

@@ -96,7 +96,6 @@ final class Views {
   private static PipelineInfo.View liveView(ViewState it) {
     return new PipelineInfo.View(
         it.name().toString(),
-        it.way(),
         it.method(),
         it.description(),
         it.missingIndexes(),

@@ -272,7 +272,6 @@ abstract class PageFixture {
     return new ViewState(
         new Namespace("shop", "totals"),
         "by group",
-        "by group",
         "by group: MongoDB computes two groups",
         List.of("day has no index. Run db.orders.createIndex({day: 1})"),
         Optional.of(new ViewState.Cost(0.125, Optional.of(Duration.ofMillis(1_500)))));

@@ -204,7 +204,7 @@ class LiveViewsTest extends ViewScenario {
     set("customers", 1, "name", "Ada");
     awaitEqualTables();
     ViewState bills = supervisor().views().getFirst();
-    assertThat(bills.way()).isEqualTo("by row");
+    assertThat(bills.method()).isEqualTo("by row");
     assertThat(bills.cost().flatMap(ViewState.Cost::lastUpdate)).isPresent();
     assertThat(bills.missingIndexes()).hasSize(2);
 

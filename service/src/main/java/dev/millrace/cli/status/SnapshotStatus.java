@@ -38,7 +38,7 @@ final class SnapshotStatus {
         .ifPresent(lines::add);
     copy.edits().ifPresent(edits -> lines.addAll(differences(pipeline, edits)));
     pipeline.views().stream()
-        .filter(it -> it.way().equals("whole"))
+        .filter(it -> it.method().equals("whole"))
         .forEach(it -> lines.add("view %s is read %s".formatted(it.name(), it.description())));
     if (lines.isEmpty() && copy.collections().isEmpty()) {
       return;

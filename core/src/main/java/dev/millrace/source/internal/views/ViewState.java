@@ -10,7 +10,6 @@ import java.util.Optional;
  * How a running pipeline keeps one view current, for display.
  *
  * @param method {@code by row}, {@code by group}, {@code by differences} or {@code whole}
- * @param way the same, but {@code by group} or {@code by ranges} stands for differences
  * @param description begins with the method, and explains what MongoDB computes for a change
  * @param missingIndexes a message with the remedy for each
  * @param cost empty if the view is scanned
@@ -18,7 +17,6 @@ import java.util.Optional;
 public record ViewState(
     Namespace name,
     String method,
-    String way,
     String description,
     List<String> missingIndexes,
     Optional<Cost> cost) {
@@ -41,7 +39,7 @@ public record ViewState(
   }
 
   public ViewState with(Optional<Cost> measured) {
-    return new ViewState(name, method, way, description, missingIndexes, measured);
+    return new ViewState(name, method, description, missingIndexes, measured);
   }
 
   /**
@@ -51,12 +49,12 @@ public record ViewState(
     String text =
         "whole, because %s. Millrace returns to reading it %s when it can"
             .formatted(reason, method);
-    return new ViewState(name, "whole", "whole", text, missingIndexes, cost);
+    return new ViewState(name, "whole", text, missingIndexes, cost);
   }
 
   /** As {@link #readWhole}, for a view that does not return to its method. */
   public ViewState readWholeForGood(String reason) {
     String text = "whole, because %s. Millrace no longer reads it %s".formatted(reason, method);
-    return new ViewState(name, "whole", "whole", text, missingIndexes, cost);
+    return new ViewState(name, "whole", text, missingIndexes, cost);
   }
 }

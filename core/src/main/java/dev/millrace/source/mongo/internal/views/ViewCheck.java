@@ -67,13 +67,7 @@ public final class ViewCheck {
   private ViewState state(View view) {
     List<String> missing =
         new IndexAdvice(catalog).of(view).stream().map(Finding::message).toList();
-    return new ViewState(
-        view.name(),
-        view.way().title(),
-        view.way().compatibleTitle(),
-        way(view),
-        missing,
-        Optional.empty());
+    return new ViewState(view.name(), view.way().title(), way(view), missing, Optional.empty());
   }
 
   private String way(View view) {

@@ -169,12 +169,10 @@ class DifferencesTest extends OrderTotals {
     orders.createIndex(Indexes.ascending(index));
     insert(0, 20, i -> "v: 1, k: " + i % 5);
     try (ViewTables tables = follow("{$group: {_id: '$k', v: {$sum: '$v'}}}", rules)) {
-      assertThat(tables.state())
-          .extracting(ViewState::method, ViewState::way)
-          .containsExactly("by differences", "by group");
+      assertThat(tables.state().method()).isEqualTo("by differences");
       hasHistory.set(false);
       IntStream.range(0, 2).forEach(id -> costOfChange(id, tables));
-      assertThat(tables.state()).extracting(ViewState::method, ViewState::way).containsOnly(method);
+      assertThat(tables.state().method()).isEqualTo(method);
       hasHistory.set(true);
       IntStream.range(0, 3).forEach(id -> costOfChange(id, tables));
       assertThat(tables.state().method())

@@ -66,14 +66,6 @@ public sealed interface Way {
     };
   }
 
-  /** The API's field {@code way}, whose four values programs rely on. */
-  default String compatibleTitle() {
-    if (this instanceof ByDifferences it) {
-      return it.otherwise() instanceof ByGroup ? it.otherwise().title() : "by ranges";
-    }
-    return title();
-  }
-
   /**
    * It decides which row gets which {@code NumberedId}. That must not depend on whether a start
    * uses differences.
