@@ -5,8 +5,7 @@ import java.util.List;
 /**
  * An element of a pipeline's {@code notices}: one advice, and a table of what it concerns.
  *
- * @param list the pipeline's list from which it comes. Millrace 1.1 sends neither this nor {@code
- *     shortText}
+ * @param list the pipeline's list from which it comes
  */
 public record NoticeInfo(
     String text, List<String> headings, List<List<String>> rows, String shortText, String list) {

@@ -23,8 +23,8 @@ public final class HttpCodes implements CodeSection {
         new Code(
             "MR-OTHER-INSTANCE",
             Reaction.REFUSES,
-            "The instance at `http.host` and `http.port` runs another configuration, or the source or target in its file has changed since the last reload. The command has changed nothing.",
-            "Give the command the file and the environment variables of that instance. Give each configuration its own `http.port`."),
+            "The instance at `http.host` and `http.port` runs another configuration or does not report it, or the source or target in its file has changed since the last reload. The command has changed nothing.",
+            "Give the command the file and the environment variables of that instance. Give each configuration its own `http.port`. Restart an instance older than 1.0 with this version."),
         new Code(
             "MR-HTTP",
             Reaction.CONTINUES,

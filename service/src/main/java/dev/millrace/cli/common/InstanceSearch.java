@@ -1,7 +1,5 @@
 package dev.millrace.cli.common;
 
-import dev.millrace.api.PipelineInfo;
-import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Owner;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
 import dev.millrace.client.ConfigurationMatch;
@@ -9,8 +7,6 @@ import dev.millrace.client.RunningInstance;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.internal.advice.Shell;
-import dev.millrace.model.MillraceException;
-import dev.millrace.wiring.Wiring;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -50,6 +46,20 @@ public final class InstanceSearch {
       }
     }
 
+    /**
+     * An instance that does not report its configuration, as those before 1.0. It may run these
+     * pipelines, so no command may act as if it were absent.
+     */
+    record Unknown(RunningInstance instance) implements Result {
+      public CommandFailure refusal() {
+        return new CommandFailure(
+            ExitCode.USAGE,
+            CODE,
+            "the instance at %s does not report its configuration, so it may or may not run these pipelines. If it is older than Millrace 1.0, use the `millrace` command of its own version; or end its process, and start this version with `millrace run`. Otherwise, repeat the command."
+                .formatted(instance.address()));
+      }
+    }
+
     /** No instance answers. {@code asked} is the client for the address that was tried. */
     record Absent(RunningInstance asked) implements Result {}
 
@@ -63,6 +73,7 @@ public final class InstanceSearch {
       return switch (this) {
         case Absent absent -> throw Instances.noAnswer(absent.asked());
         case Other other -> throw other.refusal();
+        case Unknown unknown -> throw unknown.refusal();
         case Own own -> {
           for (String name : pipelines) {
             if (own.outdated().contains(name)) {
@@ -102,6 +113,18 @@ public final class InstanceSearch {
         .formatted(pipeline);
   }
 
+  /**
+   * For an instance that the checkpoint store names, whose configuration is not compared.
+   *
+   * @throws CommandFailure if it is {@link Result.Unknown}
+   */
+  public static RunningInstance requireKnown(RunningInstance owner) {
+    if (owner.configuration(false).isEmpty()) {
+      throw new Result.Unknown(owner).refusal();
+    }
+    return owner;
+  }
+
   /** Checks the instance at the configured {@code http.host} and {@code http.port}. */
   public Result atPort() {
     return at(RunningInstance.of(config.http()));
@@ -123,7 +146,7 @@ public final class InstanceSearch {
     }
     Optional<ConfigurationMatch> asked = ConfigurationMatch.ask(instance, config, appliesFile);
     if (asked.isEmpty()) {
-      return ofOlderVersion(instance);
+      return new Result.Unknown(instance);
     }
     ConfigurationMatch match = asked.get();
     Optional<String> difference = match.difference(appliesFile);
@@ -163,63 +186,6 @@ public final class InstanceSearch {
         ? "It has no configuration file. To reach it, give this command its environment variables, or its SOURCE TARGET, and no file."
         : "Its file is %1$s. To reach it, give this command -f %1$s."
             .formatted(Shell.word(match.file()));
-  }
-
-  /**
-   * Checks an instance of an older Millrace, which reports only the names, databases and target
-   * types of its pipelines. As further evidence, the checkpoint store of each running pipeline must
-   * name that instance as the one that runs it.
-   */
-  private Result ofOlderVersion(RunningInstance instance) {
-    RunningInstance leader = instance.leading();
-    Optional<List<PipelineInfo>> reported = leader.pipelineInfos();
-    if (reported.isEmpty()) {
-      return new Result.Absent(leader);
-    }
-    List<Optional<String>> mismatches =
-        config.pipelines().stream()
-            .flatMap(own ->
-                reported.get().stream()
-                    .filter(it -> it.name().equals(own.name()))
-                    .map(it -> mismatch(own, it, leader)))
-            .toList();
-    // An empty element stands for a pipeline that matches. Before a reload, the user may have
-    // changed anything in the file, so one match is enough. For other commands, every pipeline
-    // that both the instance and the configuration have must match.
-    boolean isOwn =
-        mismatches.contains(Optional.<String>empty())
-            && (appliesFile || mismatches.stream().allMatch(Optional::isEmpty));
-    return isOwn
-        ? new Result.Own(leader, Set.of())
-        : other(
-            leader,
-            mismatches.stream()
-                .flatMap(Optional::stream)
-                .findFirst()
-                .orElse("it has none of these pipelines"),
-            "Its version does not report its file. To reach it, give this command the file and the variables that it was started with, or restart it with this version.");
-  }
-
-  /** Returns why the instance's pipeline may not be the configured one; empty if it matches. */
-  private Optional<String> mismatch(
-      PipelineConfig own, PipelineInfo theirs, RunningInstance leader) {
-    String name = own.name();
-    if (!theirs.sink().equals(own.target().type())
-        || !own.source().database().map(it -> theirs.source().startsWith(it + ":")).orElse(true)) {
-      return Optional.of("its pipeline %s has another source or target".formatted(name));
-    }
-    if (!theirs.state().equals("running")) {
-      return Optional.empty();
-    }
-    try (CheckpointStore store = new Wiring(config).store(own)) {
-      Optional<String> owner = store.read().flatMap(Stored::owner).map(Owner::instance);
-      return Optional.of("it does not own the resume position of pipeline " + name)
-          .filter(any -> owner.isEmpty() || !owner.equals(leader.id()));
-    } catch (MillraceException e) {
-      return Optional.of(
-          "the resume position of pipeline %s would name its owner, but cannot be read (%s)"
-              .formatted(name, e.getMessage()));
-    }
   }
 
   private static Result other(RunningInstance instance, String difference, String advice) {

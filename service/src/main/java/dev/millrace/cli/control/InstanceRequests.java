@@ -115,6 +115,7 @@ public final class InstanceRequests implements AutoCloseable {
     PipelineConfig pipeline = config.pipelines().getFirst();
     Optional<RunningInstance> owner = Instances.owner(config, pipeline);
     if (owner.isPresent() && temporary == null) {
+      InstanceSearch.requireKnown(owner.get());
       Instances.requireSameSource(config, pipeline);
     } else if (temporary == null) {
       temporary = TemporaryInstance.start(config, true, console);
@@ -141,15 +142,14 @@ public final class InstanceRequests implements AutoCloseable {
   /**
    * Waits for the result of a request that the instance is still working on.
    *
-   * @return the response; it is still pending if the time limit has passed, or if the instance runs
-   *     an older version that keeps no results
+   * @return the response; it is still pending if the time limit has passed
    * @throws CommandFailure as {@link #ask}
    */
   public Response awaitResult(Response pending, Duration limit) {
     long began = System.nanoTime();
     String id = ApiJson.read(pending.body(), ApiMessage.class).request();
     Response response = pending;
-    while (response.isPending() && !id.isEmpty() && System.nanoTime() - began < limit.toNanos()) {
+    while (response.isPending() && System.nanoTime() - began < limit.toNanos()) {
       response = ask("/api/requests/" + id + "/wait", new ApiRequest.Empty());
     }
     return response;

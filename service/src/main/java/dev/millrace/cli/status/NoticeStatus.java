@@ -31,7 +31,8 @@ record NoticeStatus(String pipeline, List<NoticeInfo> notices, Listing listing) 
   }
 
   /**
-   * @param messages printed one by one if the instance is too old to name the list of a group
+   * @param messages printed one by one if the request for the groups has failed, because a user
+   *     must not conclude that no value is missing
    */
   void printList(String list, String heading, Stream<String> messages) {
     List<RemarkGroup> groups =

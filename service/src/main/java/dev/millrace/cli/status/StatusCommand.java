@@ -129,6 +129,7 @@ public final class StatusCommand implements Callable<Integer> {
         case Result.Absent absent -> {
           return printStored(listing, config, selected, whyNoLiveStatus(absent.asked(), false));
         }
+        case Result.Unknown unknown -> throw unknown.refusal();
         case Result.Other other -> {
           console.err().println(other.refusal().getMessage());
           return printStored(

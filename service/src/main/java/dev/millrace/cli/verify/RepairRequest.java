@@ -23,7 +23,6 @@ import org.bson.json.JsonWriterSettings;
 
 /** Asks the running instance to refresh rows through its pipeline. */
 final class RepairRequest {
-  private static final int NOT_FOUND = 404;
   private static final int MAX_IDS = 500;
 
   /** The maximum total length of the ids in one request; well below the instance's size limit. */
@@ -52,11 +51,7 @@ final class RepairRequest {
    *     pipeline
    */
   void requirePossible() {
-    Response response = post(TokenProof.PATH, new ApiRequest.Empty());
-    // An older version lacks this route, but checks the token before it answers 404.
-    if (response.status() != NOT_FOUND) {
-      Instances.accepted(response);
-    }
+    Instances.accepted(post(TokenProof.PATH, new ApiRequest.Empty()));
     PipelineInfo shown =
         instance.pipelineInfos().orElseThrow(() -> Instances.noAnswer(instance)).stream()
             .filter(it -> it.name().equals(pipeline))

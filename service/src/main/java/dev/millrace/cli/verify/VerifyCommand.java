@@ -209,10 +209,13 @@ public final class VerifyCommand implements Callable<Integer> {
 
   private Optional<RunningInstance> instanceOf(MillraceConfig config, PipelineConfig one) {
     if (options.hasAddresses()) {
-      return Instances.owner(config, one);
+      return Instances.owner(config, one).map(InstanceSearch::requireKnown);
     }
     InstanceSearch search = InstanceSearch.of(config);
     Result found = search.atPort();
+    if (found instanceof Result.Unknown unknown) {
+      throw unknown.refusal();
+    }
     if (found instanceof Result.Own own && Instances.has(own.leader(), one.name())) {
       return Optional.of(found.require(List.of(one.name())));
     }

@@ -1,12 +1,14 @@
 package dev.millrace.cli.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.mongodb.client.MongoDatabase;
 import com.sun.net.httpserver.HttpServer;
 import dev.millrace.cli.Ran;
 import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.common.InstanceSearch;
 import dev.millrace.cli.run.RunningProgram;
 import dev.millrace.client.RunningInstance;
 import dev.millrace.config.ConfigReader;
@@ -188,18 +190,19 @@ class OtherInstanceTest {
   }
 
   @Test
-  void anOlderVersionMustOwnTheResumePosition() throws IOException {
+  void anInstanceThatIsTooOldIsRefusedAndNeverCountsAsAbsent() throws IOException {
     HttpServer older = withoutTheConfigurationRoute();
     try {
-      String own = yaml.replace("port: " + port, "port: " + older.getAddress().getPort());
-      assertDone("status", write("own.yaml", own));
+      Path own =
+          write("own.yaml", yaml.replace("port: " + port, "port: " + older.getAddress().getPort()));
 
-      String staging =
-          own.replace("production.db", "staging.db")
-              .replace("checkpoint: source", "checkpoint: sink");
-      assertRefused("snapshot", write("staging.yaml", staging), "does not own the resume position");
-      shell.put("DATABASE", "staging");
-      assertRefused("reload", write("own.yaml", own), "another source or target");
+      for (String line : List.of("status", "snapshot", "reload", "stop shop", "verify --repair")) {
+        assertRefused(line, own, "older than Millrace 1.0", "`millrace run -f " + own);
+      }
+      assertThatThrownBy(() ->
+              InstanceSearch.requireKnown(
+                  new RunningInstance("127.0.0.1:" + older.getAddress().getPort())))
+          .hasMessageContaining("older than Millrace 1.0");
     } finally {
       older.stop(0);
     }

@@ -33,8 +33,8 @@ class NoticeStatusTest {
   }
 
   @Test
-  void printsEachMessageOfAnOlderInstance() {
-    assertThat(printed(group("field FIELD", "")))
+  void printsEachMessageIfTheInstanceHasNotSentTheGroups() {
+    assertThat(printed())
         .isEqualToNormalizingWhitespace("gaps in the target of pipeline shop: field a");
   }
 }
