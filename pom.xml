@@ -268,12 +268,12 @@
         <artifactId>jackson-databind</artifactId>
         <version>3.3.1</version>
       </dependency>
+      <!-- Only for tests, which read charts, alerts and the description of the API. -->
       <dependency>
         <groupId>tools.jackson.dataformat</groupId>
         <artifactId>jackson-dataformat-yaml</artifactId>
         <version>3.3.1</version>
       </dependency>
-      <!-- The parser beneath Jackson's, which alone knows what an alias stands for. -->
       <dependency>
         <groupId>org.snakeyaml</groupId>
         <artifactId>snakeyaml-engine</artifactId>

@@ -7,7 +7,6 @@ import dev.millrace.settings.Words;
 import dev.millrace.targets.Target.Exclusive;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,10 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
-import tools.jackson.core.TokenStreamLocation;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** Reads a configuration file. */
 final class FileReader {
@@ -111,11 +107,11 @@ final class FileReader {
     }
     try {
       return Optional.of(SavedText.of(bytes));
-    } catch (CharacterCodingException e) {
+    } catch (IOException e) {
       problems.add(
           file.toString(),
-          "text that is neither UTF-8 nor UTF-16, first in line "
-              + SavedText.firstUnreadableLine(bytes),
+          "text that is %s, first in line %d"
+              .formatted(SavedText.UNREADABLE, SavedText.firstUnreadableLine(bytes)),
           "a file saved as UTF-8");
       return Optional.empty();
     }
@@ -156,28 +152,11 @@ final class FileReader {
 
   private @Nullable JsonNode tree(Path file, String text) {
     try {
-      YAMLMapper mapper = YamlLimits.mapper();
-      ConfigProblem exceeded = YamlLimits.exceeded(mapper, file.toString(), text).orElse(null);
-      if (exceeded != null) {
-        problems.add(exceeded.key(), exceeded.found(), exceeded.expected());
-        return null;
-      }
-      JsonNode tree = mapper.readTree(text);
-      if (tree.isObject()) {
-        YamlAliases.resolve(file.toString(), text, tree);
-        return tree;
-      }
-      problems.add(file.toString(), "no YAML mapping", "a mapping with the key pipelines");
-    } catch (YamlAliases.YamlException e) {
-      problems.add(e.problem.key(), e.problem.found(), e.problem.expected());
-    } catch (JacksonException e) {
-      // Hide the parser's message: it quotes the file, which may contain a password.
-      TokenStreamLocation at = e.getLocation();
-      String where =
-          at == null ? "" : " at line %d, column %d".formatted(at.getLineNr(), at.getColumnNr());
-      problems.add(file.toString(), "invalid YAML" + where, ConfigProblem.VALID_YAML);
+      return YamlTree.read(text);
+    } catch (YamlException e) {
+      e.report(file.toString(), problems);
+      return null;
     }
-    return null;
   }
 
   private static MillraceConfig none() {

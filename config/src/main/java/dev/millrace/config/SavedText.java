@@ -1,13 +1,10 @@
 package dev.millrace.config;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
+import java.io.Reader;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
-import java.nio.charset.CharsetDecoder;
-import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,16 +13,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 
-/**
- * The text of a file as editors and shells save it: UTF-8 or UTF-16, with or without a byte-order
- * mark.
- */
+/** The text of a file as editors and shells save it: UTF-8, or UTF-16 with a byte-order mark. */
 public final class SavedText {
   /** The limit for a configuration file. */
   public static final int MAX_CONFIG_MIB = 3;
 
-  private static final char MARK = '\uFEFF';
+  /** What messages call a file that {@link #of} refuses. */
+  public static final String UNREADABLE = "neither UTF-8 nor UTF-16 with a byte-order mark";
 
   /** The limit of reported lines with look-alike characters. */
   private static final int MAX_LINES = 5;
@@ -74,52 +71,26 @@ public final class SavedText {
   }
 
   /**
-   * Decodes the bytes of a file.
+   * Decodes the bytes of a file, and leaves out the byte-order mark.
    *
-   * @throws CharacterCodingException if they are neither UTF-8 nor UTF-16; {@link
-   *     #firstUnreadableLine} finds the place
+   * @throws CharacterCodingException if they are {@link #UNREADABLE}
    */
-  public static String of(byte[] bytes) throws CharacterCodingException {
-    String text = charset(bytes).newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-    int from = 0;
-    while (from < text.length() && text.charAt(from) == MARK) {
-      from++;
-    }
-    return text.substring(from);
-  }
-
-  /**
-   * Detects the encoding as YAML specifies: from the byte-order mark, or else from the position of
-   * a zero byte in the first character.
-   */
-  private static Charset charset(byte[] bytes) {
-    if (bytes.length < 2) {
-      return StandardCharsets.UTF_8;
-    }
-    int first = bytes[0] & 0xFF;
-    int second = bytes[1] & 0xFF;
-    if ((first == 0xFF && second == 0xFE) || (first != 0 && second == 0)) {
-      return StandardCharsets.UTF_16LE;
-    }
-    return (first == 0xFE && second == 0xFF) || (first == 0 && second != 0)
-        ? StandardCharsets.UTF_16BE
-        : StandardCharsets.UTF_8;
-  }
-
-  /** Returns the number of the first line that is not valid UTF-8, counted from 1. */
-  static int firstUnreadableLine(byte[] bytes) {
-    CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
-    ByteBuffer in = ByteBuffer.wrap(bytes);
-    CharBuffer out = CharBuffer.allocate(bytes.length + 1);
-    CoderResult result = decoder.decode(in, out, true);
-    int end = result.isError() ? in.position() : bytes.length;
-    int line = 1;
-    for (int i = 0; i < end; i++) {
-      if (bytes[i] == '\n') {
-        line++;
+  public static String of(byte[] bytes) throws IOException {
+    try (Reader reader = new YamlUnicodeReader(new ByteArrayInputStream(bytes))) {
+      String text = reader.readAllAsString();
+      // UTF-16 without a mark can pass as UTF-8, and would silently become another password or key.
+      if (text.startsWith("\0") || text.startsWith("\0", 1)) {
+        throw new CharacterCodingException();
       }
+      // Some tools add a second mark, which must not become part of a secret.
+      return text.replaceFirst("^\uFEFF+", "");
     }
-    return line;
+  }
+
+  /** Returns the number of the first line that is not text in UTF-8, counted from 1. */
+  static long firstUnreadableLine(byte[] bytes) {
+    Stream<String> lines = new String(bytes, StandardCharsets.UTF_8).lines();
+    return lines.takeWhile(it -> !it.contains("\uFFFD") && !it.contains("\0")).count() + 1;
   }
 
   /**

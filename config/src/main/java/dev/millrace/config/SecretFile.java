@@ -32,7 +32,7 @@ final class SecretFile {
     } catch (SavedText.TooLargeException e) {
       found = "the file %s, which is larger than %d MiB".formatted(file, MAX_MIB);
     } catch (CharacterCodingException e) {
-      found = "the file %s, which is neither UTF-8 nor UTF-16".formatted(file);
+      found = "the file %s, which is %s".formatted(file, SavedText.UNREADABLE);
     } catch (IOException e) {
       found = unreadable(file);
     }

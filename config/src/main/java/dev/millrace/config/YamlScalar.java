@@ -1,10 +1,13 @@
 package dev.millrace.config;
 
 import dev.millrace.settings.CoreSchema;
+import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.bson.BsonDouble;
+import org.bson.BsonNumber;
 import org.bson.BsonValue;
-import org.snakeyaml.engine.v2.events.ScalarEvent;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -20,6 +23,7 @@ final class YamlScalar extends StringNode {
   private static final long serialVersionUID = 1L;
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
   private static final String TAG = "tag:yaml.org,2002:";
+  private static final Pattern NUMERAL = Pattern.compile("[-+]?[0-9]");
 
   /** The keys of queries and of Extended JSON whose value is always text. */
   private static final Set<String> TAKE_TEXT =
@@ -46,27 +50,44 @@ final class YamlScalar extends StringNode {
     this.value = value;
   }
 
-  /**
-   * @param parsed Jackson's result, which is right only for JSON's spellings
-   */
-  static JsonNode of(ScalarEvent scalar, JsonNode parsed) {
+  static JsonNode of(ScalarNode scalar) {
     String written = scalar.getValue();
-    String tag = scalar.getTag().orElse(scalar.isPlain() ? "?" : "!");
+    JsonNode text = StringNode.valueOf(written);
     BsonValue value = CoreSchema.resolve(written);
-    if (parsed.isNull()) {
-      return parsed;
-    }
+    // A node is "resolved" if the file gives it no tag.
+    String tag = !scalar.isResolved() ? scalar.getTag().getValue() : scalar.isPlain() ? "?" : "!";
     return switch (tag) {
-      case "?" -> value.isString() ? parsed : new YamlScalar(written, value);
+      case "?" -> {
+        if (written.isEmpty() || written.equals("null")) {
+          yield NODES.nullNode();
+        }
+        yield value.isString() ? text : new YamlScalar(written, value);
+      }
       case TAG + "null" -> NODES.nullNode();
-      case TAG + "bool" -> value.isBoolean() ? new YamlScalar(written, value) : parsed;
-      case TAG + "int" -> value.isNumber() ? new YamlScalar(written, value) : parsed;
+      case TAG + "bool" -> {
+        BsonValue truth = CoreSchema.resolve(written.toLowerCase(Locale.ROOT));
+        yield truth.isBoolean() ? new YamlScalar(written, truth) : text;
+      }
+      // A word stays text, because it may be a variable.
+      case TAG + "int" ->
+          NUMERAL.matcher(written).lookingAt() || value.isNumber()
+              ? new YamlScalar(written, number(scalar, value))
+              : text;
       case TAG + "float" ->
-          value.isNumber()
-              ? new YamlScalar(written, new BsonDouble(value.asNumber().doubleValue()))
-              : parsed;
-      default -> parsed;
+          new YamlScalar(written, new BsonDouble(number(scalar, value).doubleValue()));
+      default -> text;
     };
+  }
+
+  /** As text, {@code !!int 1_000} would silently make a filter match other documents. */
+  private static BsonNumber number(ScalarNode scalar, BsonValue value) {
+    if (!value.isNumber()) {
+      throw new YamlException(
+          scalar.getStartMark(),
+          "!!int or !!float before a value that is no number in YAML 1.2",
+          "a number such as 1000, 0x1F or 1.5");
+    }
+    return value.asNumber();
   }
 
   /** Whether the node is a null in any spelling. */

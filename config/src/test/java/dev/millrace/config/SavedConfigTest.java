@@ -2,6 +2,7 @@ package dev.millrace.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.settings.Secret;
 import dev.millrace.settings.Values;
 import dev.millrace.targets.postgres.PostgresTarget;
 import dev.millrace.targets.sqlite.SqliteTarget;
@@ -11,7 +12,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,12 +33,22 @@ class SavedConfigTest extends ConfigFixture {
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-  void readsEveryUnicodeEncodingWithAndWithoutMark(String encoding) throws IOException {
-    for (String mark : List.of("", "\uFEFF")) {
-      assertThat(file(read((mark + PLAIN).getBytes(Charset.forName(encoding)))))
-          .as("%s with mark: %s", encoding, !mark.isEmpty())
-          .isEqualTo("/data/büro.db");
-    }
+  void readsEveryUnicodeEncodingWithAMark(String encoding) throws IOException {
+    assertThat(file(read(("\uFEFF" + PLAIN).getBytes(Charset.forName(encoding)))))
+        .isEqualTo("/data/büro.db");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-16LE", "UTF-16BE"})
+  void readsASecretInUtf16OnlyWithAMark(Charset charset) throws IOException {
+    Path secret = folder.resolve("token");
+    String yaml = PLAIN + "http: {token: {file: '%s'}}".formatted(secret);
+
+    Files.writeString(secret, "\uFEFF\uFEFFhunter2\r\n", charset);
+    assertThat(valid(read(yaml)).http().token()).contains(new Secret("hunter2"));
+
+    Files.writeString(secret, "hunter2", charset);
+    assertThat(onlyError(yaml)).contains("nor UTF-16 with a byte-order mark");
   }
 
   @Test
@@ -51,7 +61,8 @@ class SavedConfigTest extends ConfigFixture {
     assertThat(faults(read(PLAIN.substring(18).getBytes(StandardCharsets.ISO_8859_1))))
         .singleElement()
         .asString()
-        .contains("neither UTF-8 nor UTF-16, first in line 6", "saved as UTF-8");
+        .contains(
+            "neither UTF-8 nor UTF-16 with a byte-order mark, first in line 6", "saved as UTF-8");
   }
 
   @ParameterizedTest

@@ -51,6 +51,18 @@ class YamlAliasesTest extends ConfigFixture {
                 "{uri: '${URI}', collections: [a]}"));
   }
 
+  /** The order of a filter's keys is part of the stored scope. */
+  @Test
+  void mergedKeysStandWhereTheMergeKeyIs() {
+    assertThat(YamlTree.read("{a: x, <<: {b: x, c: x}, d: x, b: y}").toString())
+        .isEqualTo("{'a':'x','b':'y','c':'x','d':'x'}".replace('\'', '"'));
+  }
+
+  @Test
+  void anAnchorCanHaveManyAliases() {
+    assertThat(YamlTree.read("a: &a [x]\nb: [" + "*a,".repeat(500) + "]").get("b")).hasSize(500);
+  }
+
   @Test
   void quotedSignsAreText() throws IOException {
     assertThat(

@@ -82,6 +82,30 @@ class YamlAsWrittenTest extends ConfigFixture {
         .contains(", 1.5]");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "token: 'hunter2",
+        "token: \"hunter2\\users\"",
+        "token: hunter2\u0001",
+        "token: @hunter2",
+        "token: {{ hunter2 }}",
+        "token: !!int 1_000",
+        "token: !!float hunter2",
+        "hunter2",
+        "port: 2"
+      })
+  void aMistakeIsReportedWithItsLineButNotQuoted(String line) throws IOException {
+    assertThat(onlyError("http:\n  port: 1\n  " + line + "\n\nlog: {}\n"))
+        .containsPattern("line 3\\b")
+        .doesNotContain("hunter2");
+  }
+
+  @Test
+  void anEscapeBeyondUnicodeIsInvalid() throws IOException {
+    assertThat(onlyError("a: \"\\UFFFFFFFF\"")).contains("invalid YAML");
+  }
+
   @Test
   void aSecondDocumentIsRefused() throws IOException {
     assertThat(read(PIPELINES + "---")).isInstanceOf(ConfigResult.Faulty.class);

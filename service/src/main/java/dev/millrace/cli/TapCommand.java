@@ -33,12 +33,14 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +48,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
 import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -190,7 +193,8 @@ final class TapCommand implements Callable<Integer> {
   /** Reads config, catalog and state, and reports the errors of all three together. */
   private Input input(Path configFile) {
     List<String> errors = new ArrayList<>();
-    JsonNode settings = json(configFile, SavedText.MAX_CONFIG_MIB, errors);
+    JsonNode settings =
+        json(configFile, SavedText.MAX_CONFIG_MIB, JsonMapper.shared()::readTree, errors);
     TapConfigReader reader = new TapConfigReader(settings);
     add(configFile, errors.isEmpty() ? reader.problems() : List.of(), errors);
     TapConfig read = reader.read();
@@ -198,13 +202,16 @@ final class TapCommand implements Callable<Integer> {
     Set<Namespace> unselected = Set.of();
     if (catalog != null) {
       int before = errors.size();
-      TapCatalog selection = new TapCatalog(json(catalog, MAX_MIB, errors), read);
+      TapCatalog selection =
+          new TapCatalog(json(catalog, MAX_MIB, JsonMapper.shared()::readTree, errors), read);
       add(catalog, errors.size() == before ? selection.problems() : List.of(), errors);
       streams = selection.selected();
       unselected = selection.unselected();
     }
     JsonNode savedState =
-        state == null ? JsonMapper.shared().createObjectNode() : lastState(state, errors);
+        state == null
+            ? JsonMapper.shared().createObjectNode()
+            : json(state, MAX_MIB, TapCommand::lastState, errors);
     if (state != null) {
       add(state, TapState.problems(savedState), errors);
     }
@@ -228,30 +235,26 @@ final class TapCommand implements Callable<Integer> {
   }
 
   /** Reads the last state of a state file. Singer targets write one state per line. */
-  private static JsonNode lastState(Path file, List<String> errors) {
-    try {
-      List<String> lines =
-          SavedText.of(SavedText.bytesOf(file, MAX_MIB))
-              .lines()
-              .filter(it -> !it.isBlank())
-              .toList();
-      return lines.size() > 1 && lines.getFirst().strip().endsWith("}")
-          ? JsonMapper.shared().readTree(lines.getLast())
-          : json(file, MAX_MIB, errors);
-    } catch (IOException | JacksonException e) {
-      return json(file, MAX_MIB, errors);
+  private static JsonNode lastState(String text) {
+    // Given the text instead of a parser, readValues would take the elements of a list as states.
+    try (JsonParser parser = JsonMapper.shared().createParser(text)) {
+      JsonNode last = JsonMapper.shared().createObjectNode();
+      for (Iterator<JsonNode> all = JsonMapper.shared().readValues(parser, JsonNode.class);
+          all.hasNext(); ) {
+        last = all.next();
+      }
+      return last;
     }
   }
 
   /** Parses a file. If that fails, adds an error and returns an empty object. */
-  private static JsonNode json(Path file, int maxMib, List<String> errors) {
+  private static JsonNode json(
+      Path file, int maxMib, Function<String, JsonNode> parse, List<String> errors) {
     String text = "";
     try {
       text = SavedText.of(SavedText.bytesOf(file, maxMib));
       // A first run may get an empty state file.
-      return text.isBlank()
-          ? JsonMapper.shared().createObjectNode()
-          : JsonMapper.shared().readTree(text);
+      return text.isBlank() ? JsonMapper.shared().createObjectNode() : parse.apply(text);
     } catch (NoSuchFileException e) {
       errors.add(file + ": the file does not exist");
     } catch (SavedText.TooLargeException e) {
@@ -259,7 +262,7 @@ final class TapCommand implements Callable<Integer> {
     } catch (StreamConstraintsException e) {
       errors.add(file + ": the JSON is nested too deeply, or has too long a key, text or number");
     } catch (CharacterCodingException e) {
-      errors.add(file + ": the text is neither UTF-8 nor UTF-16");
+      errors.add(file + ": the text is " + SavedText.UNREADABLE);
     } catch (IOException e) {
       errors.add(file + ": cannot be read: " + e.getMessage());
     } catch (JacksonException e) {

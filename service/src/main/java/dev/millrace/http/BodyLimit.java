@@ -2,7 +2,6 @@ package dev.millrace.http;
 
 import io.javalin.http.Context;
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.Optional;
@@ -23,7 +22,7 @@ final class BodyLimit {
       if (context.req().getContentLengthLong() <= MAX_BYTES) {
         byte[] bytes = context.req().getInputStream().readNBytes(MAX_BYTES + 1);
         if (bytes.length <= MAX_BYTES) {
-          context.attribute(TEXT, new String(bytes, charset(context)));
+          context.attribute(TEXT, new String(bytes, StandardCharsets.UTF_8));
           return Optional.empty();
         }
       }
@@ -36,14 +35,6 @@ final class BodyLimit {
             TOO_LARGE,
             RequestBody.CODE,
             "the request body is larger than 1 MiB: send the names or ids in several requests"));
-  }
-
-  private static Charset charset(Context context) {
-    try {
-      return Charset.forName(Objects.requireNonNullElse(context.characterEncoding(), "UTF-8"));
-    } catch (IllegalArgumentException unknown) {
-      return StandardCharsets.UTF_8;
-    }
   }
 
   static String text(Context context) {

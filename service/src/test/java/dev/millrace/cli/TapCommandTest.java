@@ -121,6 +121,11 @@ class TapCommandTest {
     assertThat(third.code()).as(third.err()).isZero();
     assertThat(third.out()).doesNotContain("RECORD");
 
+    // An earlier state must not stand in for a last one that is cut off.
+    String cut = file("cut.jsonl", last + "\n" + last.substring(0, last.length() - 1));
+    assertThat(tap("--config", config(), "--catalog", selected, "--state", cut).err())
+        .contains("invalid JSON at line 2", "the file ends too early");
+
     ((ObjectNode) stream).put("table_name", "view");
     assertThat(
             tap("--config", config(), "--test", "--catalog", file("v.json", catalog + "")).code())

@@ -180,7 +180,7 @@ public final class RebuildCommand implements Callable<Integer> {
       return SavedText.of(SavedText.bytesOf(file, MAX_FILE_MIB));
     } catch (CharacterCodingException e) {
       throw CommandFailure.usage(
-          "%s is neither UTF-8 nor UTF-16: save it as UTF-8".formatted(file));
+          "%s is %s: save it as UTF-8".formatted(file, SavedText.UNREADABLE));
     } catch (IOException e) {
       throw CommandFailure.usage(
           "cannot read %s: --mapping needs a readable file of at most %d MiB"
