@@ -106,10 +106,15 @@ final class Views {
   /** A change that has a code is blocked, and its message can quote the target's refusal. */
   private static Stream<Finding> postponedChanges(PipelineHandle pipeline, Disclosure shown) {
     return pipeline.postponedChanges().stream()
-        .map(it ->
-            shown == Disclosure.ALL || it.code().isEmpty()
-                ? it
-                : new Finding(it.level(), it.code(), shown.message(it.code(), it.message())));
+        .map(it -> shown == Disclosure.ALL || it.code().isEmpty() ? it : disclosed(it, shown));
+  }
+
+  /** A finding whose message is replaced loses its parts, because they hold the same words. */
+  private static Finding disclosed(Finding finding, Disclosure shown) {
+    String message = shown.message(finding.code(), finding.message());
+    return message.equals(finding.message())
+        ? finding
+        : new Finding(finding.level(), finding.code(), message);
   }
 
   static List<NoticeInfo> notices(PipelineHandle pipeline, Disclosure shown) {

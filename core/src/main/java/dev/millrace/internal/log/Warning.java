@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
  * @param advice what follows, and what to do. It can be left out if the reader has just seen it
  */
 public record Warning(
-    String code, Risk risk, Map<String, String> subject, Phrase fact, Phrase advice) {
+    String code, Risk risk, Map<String, String> subject, Phrase fact, Phrase advice)
+    implements Finding.Parts {
 
   public enum Risk {
     /**
@@ -56,7 +57,7 @@ public record Warning(
    * fact.
    */
   public static Warning from(Finding finding) {
-    return FindingOrigins.of(finding).orElseGet(() -> of(finding.code(), "{}", finding.message()));
+    return finding.parts() instanceof Warning it ? it : of(finding.code(), "{}", finding.message());
   }
 
   public Warning advice(String template, @Nullable Object... arguments) {
@@ -121,8 +122,7 @@ public record Warning(
   }
 
   public Finding finding(Finding.Level level) {
-    return FindingOrigins.note(
-        new Finding(level, level == Finding.Level.OK ? "" : code, message().toString()), this);
+    return new Finding(level, level == Finding.Level.OK ? "" : code, message().toString(), this);
   }
 
   public void log(Class<?> logger) {

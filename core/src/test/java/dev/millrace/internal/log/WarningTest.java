@@ -110,13 +110,23 @@ class WarningTest {
   }
 
   @Test
-  void aFindingKeepsItsWarningAfterAnEqualOneWasCollected() {
+  void eachOfTwoEqualFindingsKeepsItsOwnWarning() {
     Warning urgent = KEPT.in("a finding").risk(Warning.Risk.DELETES);
-    assertThat(urgent.finding().message()).isEqualTo("a finding: shop.users is old. Drop it");
-    Finding second = urgent.finding();
-    System.gc();
+    Finding first = urgent.finding();
+    Finding second = urgent.ofPipeline("other").finding();
 
-    assertThat(Warning.from(second)).isEqualTo(urgent);
+    assertThat(Warning.from(first)).isEqualTo(urgent);
+    assertThat(Warning.from(second)).isEqualTo(urgent.ofPipeline("other"));
+  }
+
+  @Test
+  void thePartsDoNotDistinguishAFindingFromOneWithTheSameText() {
+    Finding plain = Finding.warning(KEPT.code(), "shop.users is old. Drop it");
+
+    assertThat(KEPT.finding())
+        .isEqualTo(plain)
+        .hasSameHashCodeAs(plain)
+        .hasToString(plain.toString());
   }
 
   @Test
