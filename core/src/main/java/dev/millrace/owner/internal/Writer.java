@@ -49,19 +49,14 @@ public record Writer(
       String rules,
       boolean keepsRows,
       String run) {
+    StoredRules stored = StoredRules.parse(rules);
     return new Writer(
-        pipeline,
-        deployment,
-        hosts,
-        RowRules.parse(WriterDetails.rulesIn(rules)),
-        keepsRows,
-        run,
-        WriterDetails.in(rules));
+        pipeline, deployment, hosts, stored.rules(), keepsRows, run, stored.details());
   }
 
   /** The stored form of the rules and the details. */
   public String rulesText() {
-    return rules.text() + details.text();
+    return new StoredRules(rules, details).text();
   }
 
   /** Returns a pipeline of which the target knows only the name. */

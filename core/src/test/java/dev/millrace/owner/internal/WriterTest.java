@@ -23,6 +23,16 @@ class WriterTest {
   }
 
   @Test
+  void theDetailsHaveTheTextThatEarlierReleasesStore() {
+    String stored =
+        RULES
+            + " ~collections,0,shop%2Fa+b%2C%7Ec%2F-d ~naming,0,%7Bshop%3Dcopy%7D ~removed,0,true";
+
+    assertThat(WRITER.rulesText()).isEqualTo(stored);
+    assertThat(Writer.ofTexts("shop", "", "", stored, false, "")).isEqualTo(WRITER);
+  }
+
+  @Test
   void theFiltersAndRefusalsThatAnEarlierReleaseHasStoredAreIgnored() {
     String stored = RULES + " ~filters,0,f0 ~refused,0,shop.users,shop.orders";
 
