@@ -28,8 +28,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.bson.BsonDocument;
@@ -70,8 +68,6 @@ public final class SchemaTypes implements DeclaredTypes {
   private final Set<Operation> delivered;
   private final Scanning.When scans;
   private final LongSupplier nanoClock;
-
-  private final Lock lock = new ReentrantLock();
 
   /** The number of requests for validators in the current cache period, by database. */
   private final Map<String, Integer> requests = new HashMap<>();
@@ -118,8 +114,7 @@ public final class SchemaTypes implements DeclaredTypes {
   }
 
   @Override
-  public Map<String, ColumnType> of(Namespace namespace) {
-    lock.lock();
+  public synchronized Map<String, ColumnType> of(Namespace namespace) {
     try {
       forgetIfOld();
       if (!listed.containsKey(namespace)) {
@@ -135,14 +130,11 @@ public final class SchemaTypes implements DeclaredTypes {
       // The target then infers the types from the documents, as without a validator.
       LOG.debug("reading the validator of {}", namespace, e);
       return Map.of();
-    } finally {
-      lock.unlock();
     }
   }
 
   @Override
-  public List<RawValue> sample(Namespace namespace) {
-    lock.lock();
+  public synchronized List<RawValue> sample(Namespace namespace) {
     try {
       if (samples == null) {
         samples = new SamplesAhead(client(), source);
@@ -157,14 +149,11 @@ public final class SchemaTypes implements DeclaredTypes {
               ? "MongoDB returned error " + refused.getErrorCode()
               : "MongoDB did not answer in time");
       return List.of();
-    } finally {
-      lock.unlock();
     }
   }
 
   @Override
-  public Set<String> withFractions(Namespace namespace, Set<String> paths) {
-    lock.lock();
+  public synchronized Set<String> withFractions(Namespace namespace, Set<String> paths) {
     try {
       return new FractionSearch(
               client(), namespace, source.subset().of(namespace).filter(), nanoClock)
@@ -172,14 +161,11 @@ public final class SchemaTypes implements DeclaredTypes {
     } catch (RuntimeException e) {
       LOG.debug("searching {} for fractions", namespace, e);
       return Set.of();
-    } finally {
-      lock.unlock();
     }
   }
 
   @Override
-  public Set<String> geoPaths(Namespace namespace) {
-    lock.lock();
+  public synchronized Set<String> geoPaths(Namespace namespace) {
     try {
       return client()
           .getDatabase(namespace.database())
@@ -197,8 +183,6 @@ public final class SchemaTypes implements DeclaredTypes {
           "Millrace could not list the indexes of {}, and treats no field as a point", namespace);
       LOG.debug("listing the indexes of {}", namespace, e);
       return Set.of();
-    } finally {
-      lock.unlock();
     }
   }
 
@@ -227,8 +211,7 @@ public final class SchemaTypes implements DeclaredTypes {
   }
 
   @Override
-  public boolean lacksPostImages(Namespace namespace) {
-    lock.lock();
+  public synchronized boolean lacksPostImages(Namespace namespace) {
     try {
       if (isScanned()) {
         return false;
@@ -247,8 +230,6 @@ public final class SchemaTypes implements DeclaredTypes {
     } catch (RuntimeException e) {
       LOG.debug("reading the options of {}", namespace, e);
       return false;
-    } finally {
-      lock.unlock();
     }
   }
 
@@ -351,16 +332,11 @@ public final class SchemaTypes implements DeclaredTypes {
   }
 
   @Override
-  public void close() {
-    lock.lock();
-    try {
-      if (client != null) {
-        client.close();
-        client = null;
-        samples = null;
-      }
-    } finally {
-      lock.unlock();
+  public synchronized void close() {
+    if (client != null) {
+      client.close();
+      client = null;
+      samples = null;
     }
   }
 }
