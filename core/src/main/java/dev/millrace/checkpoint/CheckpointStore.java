@@ -4,6 +4,7 @@ import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Term;
+import java.time.Instant;
 import java.util.Optional;
 import org.bson.BsonTimestamp;
 
@@ -23,7 +24,31 @@ public interface CheckpointStore extends AutoCloseable {
   String TARGET_BEHIND = "MR-SINK-BEHIND";
 
   /** Increments the term and reads the checkpoint, in one atomic operation. */
-  Begun begin(Owner owner);
+  Begun begin(Holder holder);
+
+  /**
+   * As {@link #begin}, for a command that has decided on what it read in the term {@code seen}. The
+   * default ignores {@code seen}, which suits only a store that keeps no term of its own.
+   *
+   * @param seen {@link Term#NONE} if the store had no state
+   * @throws MillraceException {@code Fenced} if the store has another term
+   */
+  default Begun beginAfterTerm(Term seen, Holder holder) {
+    return begin(holder);
+  }
+
+  /**
+   * Whether {@link #begin} stores a {@link StoredStop}, and then refuses each {@link Owner} until
+   * the stop's term is released.
+   */
+  default boolean keepsStops() {
+    return false;
+  }
+
+  /** Whether the store can answer while the target is down. */
+  default boolean isApartFromTarget() {
+    return false;
+  }
 
   /**
    * Reads the checkpoint for a retry within the same term.
@@ -77,14 +102,17 @@ public interface CheckpointStore extends AutoCloseable {
   default void rehearse() {}
 
   /**
-   * Deletes the checkpoint, and keeps the term and its owner. A store whose state the sink writes
+   * Deletes the checkpoint, and keeps the term and its holder. A store whose state the sink writes
    * too may leave that to the removal of the target's records, as the default does.
    *
    * @throws MillraceException {@code Fenced} if a newer term exists
    */
   default void deleteCheckpoint(Term term) {}
 
-  /** Records that the owner of this term has shut down. Does nothing if a newer term exists. */
+  /**
+   * Records that the owner of this term has shut down, or lifts its stop. Does nothing if a newer
+   * term exists.
+   */
   void release(Term term);
 
   @Override
@@ -93,8 +121,25 @@ public interface CheckpointStore extends AutoCloseable {
   /** The outcome of {@link #begin} and {@link #resume}. */
   record Begun(Term term, Optional<Checkpoint> checkpoint) {}
 
-  /** The outcome of {@link #read}. */
-  record Stored(Term term, Optional<Checkpoint> checkpoint, Optional<Owner> owner) {}
+  /**
+   * The outcome of {@link #read}.
+   *
+   * @param holder empty if the term was released, or the store keeps no holders
+   */
+  record Stored(Term term, Optional<Checkpoint> checkpoint, Optional<Holder> holder) {
+    /** The holder, if it is a process. */
+    public Optional<Owner> owner() {
+      return holder.filter(Owner.class::isInstance).map(Owner.class::cast);
+    }
+
+    /** The holder, if it is a stop. */
+    public Optional<StoredStop> stop() {
+      return holder.filter(StoredStop.class::isInstance).map(StoredStop.class::cast);
+    }
+  }
+
+  /** What a term was taken for: a process, or a stop on request. */
+  sealed interface Holder permits Owner, StoredStop {}
 
   /**
    * The process that runs the pipeline. {@code position set} checks whether it is still running.
@@ -102,5 +147,13 @@ public interface CheckpointStore extends AutoCloseable {
    * @param instance unique to one process
    * @param address its HTTP server as {@code host:port}; empty if it has none
    */
-  record Owner(String instance, String address) {}
+  record Owner(String instance, String address) implements Holder {}
+
+  /**
+   * A stop on request. Taking a term for it fences the pipeline's last writer, and needs no further
+   * record.
+   *
+   * @param time when the operator stopped the pipeline
+   */
+  record StoredStop(Instant time) implements Holder {}
 }

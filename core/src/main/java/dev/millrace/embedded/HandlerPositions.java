@@ -20,7 +20,7 @@ final class HandlerPositions implements CheckpointStore {
   }
 
   @Override
-  public Begun begin(Owner owner) {
+  public Begun begin(Holder holder) {
     Optional<Checkpoint> last = handler.last();
     return new Begun(last.map(Checkpoint::term).orElse(Term.NONE).next(), last);
   }

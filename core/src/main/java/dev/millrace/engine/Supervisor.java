@@ -1,7 +1,8 @@
 package dev.millrace.engine;
 
 import dev.millrace.checkpoint.CheckpointStore.Owner;
-import dev.millrace.checkpoint.internal.stop.StoredStop;
+import dev.millrace.checkpoint.CheckpointStore.StoredStop;
+import dev.millrace.checkpoint.internal.stop.StoredStops;
 import dev.millrace.engine.internal.pipeline.Pipeline;
 import dev.millrace.engine.internal.pipeline.SupervisorState.Resting;
 import dev.millrace.engine.internal.snapshot.OperatorRequests;
@@ -281,7 +282,7 @@ public final class Supervisor implements AutoCloseable {
   private CompletableFuture<Void> refusal() {
     return CompletableFuture.failedFuture(
         stopInForce()
-            .map(it -> new StoredStop(it.time()).refusal())
+            .map(it -> StoredStops.refusal(new StoredStop(it.time())))
             .orElseGet(OperatorRequests::notRunningError));
   }
 

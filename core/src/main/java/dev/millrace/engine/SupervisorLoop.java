@@ -1,7 +1,7 @@
 package dev.millrace.engine;
 
 import dev.millrace.checkpoint.CheckpointStore.Owner;
-import dev.millrace.checkpoint.internal.stop.StoredStop;
+import dev.millrace.checkpoint.CheckpointStore.StoredStop;
 import dev.millrace.engine.internal.pipeline.Attempts;
 import dev.millrace.engine.internal.pipeline.EarlierStarts;
 import dev.millrace.engine.internal.pipeline.HistoryWatch;

@@ -1,8 +1,8 @@
 package dev.millrace.engine;
 
 import dev.millrace.checkpoint.CheckpointStore;
-import dev.millrace.checkpoint.CheckpointStore.Owner;
-import dev.millrace.checkpoint.internal.stop.StoredStop;
+import dev.millrace.checkpoint.CheckpointStore.Holder;
+import dev.millrace.checkpoint.internal.stop.StoredStops;
 import dev.millrace.model.Batch;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
@@ -276,13 +276,18 @@ public final class Fakes {
     public volatile Consumer<Checkpoint> beforeSave = c -> {};
     public final AtomicLong term = new AtomicLong();
     volatile boolean released;
-    private volatile Optional<Owner> termOwner = Optional.empty();
+    private volatile Optional<Holder> termHolder = Optional.empty();
     public volatile @Nullable BsonTimestamp ownWrite;
     public volatile boolean costly;
     public volatile boolean writtenBySink;
 
     public CheckpointStore open() {
-      return new StoredStop.Keeper() {
+      return new CheckpointStore() {
+        @Override
+        public boolean keepsStops() {
+          return true;
+        }
+
         @Override
         public boolean hasCostlySaves() {
           return costly;
@@ -294,9 +299,9 @@ public final class Fakes {
         }
 
         @Override
-        public Begun begin(Owner owner) {
-          StoredStop.refuseStart(termOwner, owner);
-          termOwner = Optional.of(owner);
+        public Begun begin(Holder holder) {
+          StoredStops.refuseStart(termHolder, holder);
+          termHolder = Optional.of(holder);
           return new Begun(new Term(term.incrementAndGet()), newest());
         }
 
@@ -316,13 +321,13 @@ public final class Fakes {
 
         @Override
         public Optional<Stored> read() {
-          return Optional.of(new Stored(new Term(term.get()), newest(), termOwner));
+          return Optional.of(new Stored(new Term(term.get()), newest(), termHolder));
         }
 
         @Override
         public void release(Term mine) {
           released = true;
-          termOwner = Optional.empty();
+          termHolder = Optional.empty();
         }
 
         @Override

@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.millrace.checkpoint.CheckpointStore.Owner;
-import dev.millrace.checkpoint.internal.stop.StoredStop;
+import dev.millrace.checkpoint.CheckpointStore.Stored;
+import dev.millrace.checkpoint.CheckpointStore.StoredStop;
 import dev.millrace.engine.Fakes.Remembering;
 import dev.millrace.engine.Fakes.Store;
 import dev.millrace.engine.Fakes.Stream;
@@ -76,7 +77,7 @@ class StopRequestsTest {
   }
 
   private boolean isStopStored() {
-    return store.open().read().flatMap(StoredStop::in).isPresent();
+    return store.open().read().flatMap(Stored::stop).isPresent();
   }
 
   @Test
@@ -197,7 +198,7 @@ class StopRequestsTest {
   @Test
   void aStoredStopKeepsANewProcessAtRest() {
     Instant time = Instant.parse("2020-01-02T07:50:56Z");
-    store.open().begin(new StoredStop(time).asOwner());
+    store.open().begin(new StoredStop(time));
 
     Supervisor supervisor = start();
 

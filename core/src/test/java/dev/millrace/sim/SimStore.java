@@ -136,7 +136,7 @@ final class SimStore {
     }
 
     @Override
-    public Begun begin(Owner owner) {
+    public Begun begin(Holder holder) {
       world.baton.pause("begin");
       Term before = term;
       failBefore(

@@ -7,7 +7,8 @@ import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Begun;
 import dev.millrace.checkpoint.CheckpointStore.Owner;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
-import dev.millrace.checkpoint.internal.stop.StoredStop;
+import dev.millrace.checkpoint.CheckpointStore.StoredStop;
+import dev.millrace.checkpoint.internal.stop.StoredStops;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
@@ -308,7 +309,7 @@ public abstract class CheckpointStoreContractTest {
 
   @Test
   void aCommandGetsATermOnlyAfterTheOneThatItHasSeen() {
-    StoredStop.Keeper command = (StoredStop.Keeper) open();
+    CheckpointStore command = open();
     Term seen = command.beginAfterTerm(Term.NONE, OTHER).term();
     Term started = open().begin(OWNER).term();
 
@@ -325,18 +326,20 @@ public abstract class CheckpointStoreContractTest {
     running.save(saved);
     StoredStop stop = new StoredStop(Instant.parse("2027-01-04T12:00:00Z"));
 
-    Term stopped = open().begin(stop.asOwner()).term();
+    assertThat(running.keepsStops()).isTrue();
+    Term stopped = open().begin(stop).term();
 
     assertFailsWith(Failure.Fenced.class, () -> running.resume(saved.term()));
     assertThatThrownBy(() -> open().begin(OTHER))
         .isInstanceOfSatisfying(
-            MillraceException.class, e -> assertThat(StoredStop.isRefusal(e)).isTrue());
+            MillraceException.class, e -> assertThat(StoredStops.isRefusal(e)).isTrue());
     assertThat(open().read().orElseThrow().term()).isEqualTo(stopped);
     // A command such as `position set` takes a term, and leaves the stop in force.
-    assertThat(open().begin(stop.asOwner()).term()).isEqualTo(stopped.next());
-    assertThat(open().read().flatMap(StoredStop::in)).contains(stop);
+    assertThat(open().begin(stop).term()).isEqualTo(stopped.next());
+    assertThat(open().read().flatMap(Stored::stop)).contains(stop);
+    assertThat(open().read().flatMap(Stored::owner)).isEmpty();
 
-    StoredStop.lift(open());
+    StoredStops.lift(open());
     assertThat(open().begin(OTHER).checkpoint()).contains(saved);
   }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.checkpoint.AuditStore;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.internal.AdoptingStore;
-import dev.millrace.checkpoint.internal.stop.StoredStop;
 import dev.millrace.internal.PrivateFingerprints;
 import dev.millrace.internal.owner.Origin;
 import dev.millrace.model.Batch;
@@ -67,8 +66,7 @@ public final class Forwarding<T> {
           SourceOpener.class, List.of(Origin.Known.class),
           CopySource.class, List.of(Leeway.InSource.class),
           Batch.class, List.of(ViewProgress.InBatch.class),
-          CheckpointStore.class,
-              List.of(AuditStore.class, AdoptingStore.class, StoredStop.Keeper.class),
+          CheckpointStore.class, List.of(AuditStore.class, AdoptingStore.class),
           Sink.class,
               List.of(
                   BufferingSink.class,

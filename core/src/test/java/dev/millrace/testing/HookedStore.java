@@ -15,9 +15,9 @@ record HookedStore(Hooks hooks, CheckpointStore inner) implements CheckpointStor
   }
 
   @Override
-  public Begun begin(Owner owner) {
+  public Begun begin(Holder holder) {
     hooks.aliveOrThrow();
-    return inner.begin(owner);
+    return inner.begin(holder);
   }
 
   @Override

@@ -1,7 +1,6 @@
 package dev.millrace.http;
 
 import dev.millrace.checkpoint.CheckpointStore;
-import dev.millrace.checkpoint.CheckpointStore.Owner;
 import dev.millrace.engine.CopyPlan;
 import dev.millrace.engine.PipelinePlan;
 import dev.millrace.engine.Supervisor;
@@ -188,7 +187,7 @@ final class Hand {
 
   private static final class QuietStore implements CheckpointStore {
     @Override
-    public Begun begin(Owner owner) {
+    public Begun begin(Holder holder) {
       return new Begun(new Term(1), Optional.empty());
     }
 

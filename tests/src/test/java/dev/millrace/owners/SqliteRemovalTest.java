@@ -5,7 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.mongodb.client.model.Filters;
 import dev.millrace.checkpoint.CheckpointStore;
-import dev.millrace.checkpoint.internal.stop.StoredStop;
+import dev.millrace.checkpoint.CheckpointStore.Stored;
+import dev.millrace.checkpoint.CheckpointStore.StoredStop;
 import dev.millrace.cli.Ran;
 import dev.millrace.cli.common.ExitCode;
 import dev.millrace.cli.run.RunningProgram;
@@ -138,15 +139,15 @@ class SqliteRemovalTest extends SqlRemovalCases {
     execute("UPDATE millrace_pipelines SET run = 'stopped-on-request'");
     try (CheckpointStore store = shop.store()) {
       StoredStop stop = new StoredStop(Instant.EPOCH);
-      store.begin(stop.asOwner());
+      store.begin(stop);
 
       remove(shop);
-      assertThat(store.read().flatMap(StoredStop::in)).contains(stop);
+      assertThat(store.read().flatMap(Stored::stop)).contains(stop);
       assertThat(query("SELECT run FROM millrace_pipelines")).containsExactly("stopped-on-request");
 
       Neighbour next = pipeline("next", "");
       remove(next, name);
-      assertThat(store.read().flatMap(StoredStop::in)).isEmpty();
+      assertThat(store.read().flatMap(Stored::stop)).isEmpty();
       next.start().awaitConsistent();
       assertThat(query("SELECT pipeline FROM millrace_owners")).containsExactly("next");
     }

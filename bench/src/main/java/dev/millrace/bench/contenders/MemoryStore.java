@@ -12,7 +12,7 @@ final class MemoryStore implements CheckpointStore {
   private Optional<Checkpoint> checkpoint = Optional.empty();
 
   @Override
-  public synchronized Begun begin(Owner owner) {
+  public synchronized Begun begin(Holder holder) {
     term = term.next();
     return new Begun(term, checkpoint);
   }

@@ -86,7 +86,7 @@ final class OffsetCheckpointStore implements CheckpointStore, SchemaStore {
   }
 
   @Override
-  public Begun begin(Owner owner) {
+  public Begun begin(Holder holder) {
     if (resumption == null) {
       SourceOpener mongo = new MongoSourceOpener(source);
       try (CopySource reader = mongo.copying(CopyState.Edits.NONE)) {

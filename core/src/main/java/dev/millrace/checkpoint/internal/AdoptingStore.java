@@ -14,5 +14,5 @@ public interface AdoptingStore extends CheckpointStore, AuditStore {
   /**
    * As {@link #begin}, from the state that {@link MovedStore#merge} makes of its own and this one.
    */
-  Begun beginAfter(Stored earlier, Owner owner);
+  Begun beginAfter(Stored earlier, Holder holder);
 }

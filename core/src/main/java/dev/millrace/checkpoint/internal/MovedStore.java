@@ -2,7 +2,7 @@ package dev.millrace.checkpoint.internal;
 
 import dev.millrace.checkpoint.AuditStore;
 import dev.millrace.checkpoint.CheckpointStore;
-import dev.millrace.checkpoint.internal.stop.StoredStop;
+import dev.millrace.checkpoint.internal.stop.StoredStops;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Both stores count the same terms, so such a process and this one fence each other.
  */
 public record MovedStore(AdoptingStore target, CheckpointStore file)
-    implements StoredStop.Keeper, AuditStore {
+    implements CheckpointStore, AuditStore {
   /**
    * Returns the newer state. But if the two follow different collections, the file's checkpoint
    * counts: commands with different settings have a file each, and can share a pipeline's name.
@@ -34,18 +34,30 @@ public record MovedStore(AdoptingStore target, CheckpointStore file)
                     .map(old -> it.scope().equals(old.scope()) && it.supersedes(old))
                     .orElse(true))
             .or(ofFile::checkpoint);
-    return new Stored(newer.term(), checkpoint, newer.owner());
+    return new Stored(newer.term(), checkpoint, newer.holder());
   }
 
   @Override
-  public Begun begin(Owner owner) {
+  public Begun begin(Holder holder) {
     Begun begun =
-        file.read().map(it -> target.beginAfter(it, owner)).orElseGet(() -> target.begin(owner));
+        file.read().map(it -> target.beginAfter(it, holder)).orElseGet(() -> target.begin(holder));
     Term ofFile;
     do {
-      ofFile = file.begin(owner).term();
+      ofFile = file.begin(holder).term();
     } while (ofFile.compareTo(begun.term()) < 0);
     return begun;
+  }
+
+  /** Compares the terms in a separate request, because no operation covers both stores. */
+  @Override
+  public Begun beginAfterTerm(Term seen, Holder holder) {
+    StoredStops.requireTerm(seen, read().map(Stored::term).orElse(Term.NONE));
+    return begin(holder);
+  }
+
+  @Override
+  public boolean keepsStops() {
+    return target.keepsStops();
   }
 
   @Override

@@ -19,7 +19,8 @@ import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.internal.CheckpointDelta;
 import dev.millrace.checkpoint.internal.CheckpointUpdate;
 import dev.millrace.checkpoint.internal.Continuity;
-import dev.millrace.checkpoint.internal.stop.StoredStop;
+import dev.millrace.checkpoint.internal.StoredHolder;
+import dev.millrace.checkpoint.internal.stop.StoredStops;
 import dev.millrace.internal.Internal;
 import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.advice.Messages;
@@ -64,7 +65,7 @@ import org.jspecify.annotations.Nullable;
  * ObjectId, value: token}}. A pipeline without a position resumes from their newest token.
  */
 @Unlisted
-public final class MongoCheckpointStore implements CheckpointStore, AuditStore, StoredStop.Keeper {
+public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
   /** The timeout keeps a missing majority from blocking the thread for ever. */
   private static final WriteConcern MAJORITY =
       WriteConcern.MAJORITY.withWTimeout(10, TimeUnit.SECONDS);
@@ -168,17 +169,17 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore, 
   }
 
   @Override
-  public Begun begin(Owner owner) {
-    return begin(owner, any -> {});
+  public Begun begin(Holder holder) {
+    return begin(holder, any -> {});
   }
 
   @Override
   @Internal
-  public Begun beginAfterTerm(Term seen, Owner owner) {
-    return begin(owner, stored -> StoredStop.requireTerm(seen, stored));
+  public Begun beginAfterTerm(Term seen, Holder holder) {
+    return begin(holder, stored -> StoredStops.requireTerm(seen, stored));
   }
 
-  private Begun begin(Owner owner, Consumer<Term> checkTerm) {
+  private Begun begin(Holder holder, Consumer<Term> checkTerm) {
     try {
       if (inSource && (scanning == null || scanning.when() == Scanning.When.NEVER)) {
         // Check the server first. Otherwise Millrace would write to a server that it cannot
@@ -187,7 +188,7 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore, 
             "reading the version and the replica set of the server",
             () -> ServerFacts.probe(client));
       }
-      return translatingErrors("taking over the pipeline", () -> beginOnce(owner, checkTerm));
+      return translatingErrors("taking over the pipeline", () -> beginOnce(holder, checkTerm));
     } catch (MillraceException e) {
       MillraceException explained = closed ? e : Members.withWhatToType(uri, e);
       throw scanning == null ? explained : ScanningOpener.withBothWays(explained);
@@ -200,7 +201,7 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore, 
     return inSource;
   }
 
-  private Begun beginOnce(Owner owner, Consumer<Term> checkTerm) {
+  private Begun beginOnce(Holder holder, Consumer<Term> checkTerm) {
     BsonDocument before = newest();
     if (before != null
         && before.getNumber("format", new BsonInt32(0)).intValue() > Checkpoint.FORMAT) {
@@ -209,7 +210,7 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore, 
       checkpointIn(new BsonDocument("checkpoint", before));
     }
     checkTerm.accept(before == null ? Term.NONE : termIn(before));
-    StoredStop.refuseStart(before == null ? Optional.empty() : ownerIn(before), owner);
+    StoredStops.refuseStart(before == null ? Optional.empty() : holderIn(before), holder);
     WritingSession.end(client, before);
     BsonValue last = before == null ? null : before.get("term");
     BsonDocument raise =
@@ -217,7 +218,7 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore, 
             .append(
                 "$set",
                 new BsonDocument("format", new BsonInt32(Checkpoint.FORMAT))
-                    .append("owner", documentOf(owner))
+                    .append("owner", documentOf(holder))
                     .append("write", new BsonObjectId()))
             .append("$currentDate", UPDATED_AT);
     BsonDocument found;
@@ -250,6 +251,11 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore, 
   /** Reads the document without waiting for a majority. Use the result only for comparisons. */
   private @Nullable BsonDocument newest() {
     return collection.withReadConcern(ReadConcern.LOCAL).find(new BsonDocument("_id", id)).first();
+  }
+
+  @Override
+  public boolean keepsStops() {
+    return true;
   }
 
   @Override
@@ -409,7 +415,7 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore, 
                     checkpoint -> new Stored(Term.NONE, Optional.of(checkpoint), Optional.empty()));
           }
           Optional<Checkpoint> checkpoint = checkpointIn(found).or(this::connectorCheckpoint);
-          return Optional.of(new Stored(termIn(found), checkpoint, ownerIn(found)));
+          return Optional.of(new Stored(termIn(found), checkpoint, holderIn(found)));
         });
   }
 
@@ -509,7 +515,8 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore, 
             collection.getNamespace().getFullName(), id.getValue()));
   }
 
-  private static BsonDocument documentOf(Owner owner) {
+  private static BsonDocument documentOf(Holder holder) {
+    StoredHolder owner = StoredHolder.of(holder);
     return new BsonDocument("instance", new BsonString(owner.instance()))
         .append("address", new BsonString(owner.address()));
   }
@@ -525,13 +532,15 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore, 
         : Optional.of(Checkpoint.of(checkpoint.asDocument()));
   }
 
-  private static Optional<Owner> ownerIn(BsonDocument found) {
+  private static Optional<Holder> holderIn(BsonDocument found) {
     if (!found.containsKey("owner")) {
       return Optional.empty();
     }
     BsonDocument owner = found.getDocument("owner");
     return Optional.of(
-        new Owner(owner.getString("instance").getValue(), owner.getString("address").getValue()));
+        new StoredHolder(
+                owner.getString("instance").getValue(), owner.getString("address").getValue())
+            .parse());
   }
 
   private Optional<Checkpoint> connectorCheckpoint() {

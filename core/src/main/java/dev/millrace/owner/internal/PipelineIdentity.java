@@ -122,7 +122,7 @@ public final class PipelineIdentity {
    * not recorded its stop, and has no collection in common with this one.
    */
   public boolean isOfUnstoppedNamesake(CheckpointStore.Stored stored) {
-    return stored.owner().isPresent()
+    return stored.holder().isPresent()
         && stored.checkpoint().filter(it -> !sharesCollectionWith(it)).isPresent();
   }
 

@@ -3,7 +3,7 @@ package dev.millrace.removal.internal;
 import dev.millrace.checkpoint.AuditStore;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
-import dev.millrace.checkpoint.internal.stop.StoredStop;
+import dev.millrace.checkpoint.internal.stop.StoredStops;
 import dev.millrace.deadletters.DeadLetterFilter;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.deadletters.NoDeadLetters;
@@ -87,7 +87,7 @@ public final class Removal {
             new Stored(
                 it.term(),
                 it.checkpoint().filter(one -> !one.term().equals(Term.NONE)),
-                it.owner()));
+                it.holder()));
   }
 
   private static Optional<Checkpoint> checkpointAmong(
@@ -128,7 +128,7 @@ public final class Removal {
 
   /** Whether the target shows no stop, and the checkpoint store names no process to ask. */
   public boolean mayRunWithAnotherStore() {
-    return inStore.flatMap(Stored::owner).isEmpty()
+    return inStore.flatMap(Stored::holder).isEmpty()
         && holdings.filter(Holdings::mayRun).isPresent();
   }
 
@@ -299,6 +299,6 @@ public final class Removal {
   }
 
   private void requireNewest(Term term) {
-    StoredStop.requireTerm(term, store.read().map(Stored::term).orElse(Term.NONE));
+    StoredStops.requireTerm(term, store.read().map(Stored::term).orElse(Term.NONE));
   }
 }

@@ -1,6 +1,7 @@
 package dev.millrace.cli.common;
 
 import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.checkpoint.CheckpointStore.Owner;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
 import dev.millrace.config.HttpConfig;
 import dev.millrace.config.PipelineConfig;
@@ -24,7 +25,7 @@ public record SilentOwner(
    */
   private static final int SECONDS_BETWEEN_SAVES = 22;
 
-  /** Empty if the store names no owner. */
+  /** Empty if the store names neither an owner nor a stop. */
   public static Optional<SilentOwner> of(
       CheckpointStore store, PipelineConfig pipeline, Console console) {
     long seconds = SECONDS_BETWEEN_SAVES + pipeline.limits().saveEvery().toSeconds();
@@ -32,8 +33,9 @@ public record SilentOwner(
         .read()
         .flatMap(stored ->
             stored
-                .owner()
-                .map(it -> new SilentOwner(store, stored, it.address(), seconds, console)));
+                .holder()
+                .map(it -> it instanceof Owner owner ? owner.address() : "")
+                .map(address -> new SilentOwner(store, stored, address, seconds, console)));
   }
 
   /** False for a command, and for a stop on request. */
@@ -82,7 +84,7 @@ public record SilentOwner(
     for (long i = 0; i < seconds; i++) {
       LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
       Stored now = store.read().orElse(before);
-      if (now.owner().isEmpty()) {
+      if (now.holder().isEmpty()) {
         return true;
       }
       if (!now.term().equals(before.term())

@@ -2,7 +2,7 @@ package dev.millrace.cli.copy;
 
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
-import dev.millrace.checkpoint.internal.stop.StoredStop;
+import dev.millrace.checkpoint.internal.stop.StoredStops;
 import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
@@ -145,9 +145,10 @@ public final class TemporaryInstance implements LocalPipeline {
           store
               .read()
               .orElseThrow(() -> notStarted("it never ran. Run `millrace copy` first", pipeline));
-      StoredStop.in(stored)
+      stored
+          .stop()
           .ifPresent(it -> {
-            throw it.refusal();
+            throw StoredStops.refusal(it);
           });
       Optional<Checkpoint> last = stored.checkpoint().filter(it -> !it.scope().isEmpty());
       if (last.isPresent()

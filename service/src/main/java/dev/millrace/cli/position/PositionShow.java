@@ -3,7 +3,6 @@ package dev.millrace.cli.position;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Owner;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
-import dev.millrace.checkpoint.internal.stop.StoredStop;
 import dev.millrace.cli.common.ConfigOptions;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
@@ -58,9 +57,7 @@ final class PositionShow implements Callable<Integer> {
             .flatMap(it -> search.runningOwner(it, pipeline.name()))
             .map(Owner::address)
             .or(() ->
-                stored
-                    .flatMap(StoredStop::in)
-                    .map(it -> "none: stopped on request at " + it.time()))
+                stored.flatMap(Stored::stop).map(it -> "none: stopped on request at " + it.time()))
             .orElse("not running"));
   }
 

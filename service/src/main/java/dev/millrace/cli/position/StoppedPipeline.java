@@ -2,10 +2,11 @@ package dev.millrace.cli.position;
 
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Begun;
+import dev.millrace.checkpoint.CheckpointStore.Holder;
 import dev.millrace.checkpoint.CheckpointStore.Owner;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
+import dev.millrace.checkpoint.CheckpointStore.StoredStop;
 import dev.millrace.checkpoint.internal.scope.StoredScope;
-import dev.millrace.checkpoint.internal.stop.StoredStop;
 import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
@@ -60,7 +61,7 @@ public final class StoppedPipeline implements AutoCloseable {
     this.pipeline = pipeline;
     this.store = store;
     this.seen = store.read();
-    this.stop = seen.flatMap(StoredStop::in);
+    this.stop = seen.flatMap(Stored::stop);
   }
 
   /**
@@ -138,7 +139,7 @@ public final class StoppedPipeline implements AutoCloseable {
   public void requireUnchanged() {
     Optional<Stored> now = store.read();
     // A start lifts the stop before it takes a term.
-    if (!termOf(now).equals(termOf(seen)) || !now.flatMap(StoredStop::in).equals(stop)) {
+    if (!termOf(now).equals(termOf(seen)) || !now.flatMap(Stored::stop).equals(stop)) {
       throw changedMeanwhile();
     }
   }
@@ -146,20 +147,17 @@ public final class StoppedPipeline implements AutoCloseable {
   private Begun takeTerm(Term exceeded) {
     // In Kafka, even a refused attempt to take a term interrupts the running pipeline.
     requireUnchanged();
-    Owner owner =
-        stop.map(StoredStop::asOwner).orElseGet(() -> new Owner(UUID.randomUUID().toString(), ""));
-    Begun begun = beginAfter(termOf(seen), owner);
+    Holder holder = stop.isPresent() ? stop.get() : new Owner(UUID.randomUUID().toString(), "");
+    Begun begun = beginAfter(termOf(seen), holder);
     while (begun.term().compareTo(exceeded) <= 0) {
-      begun = beginAfter(begun.term(), owner);
+      begun = beginAfter(begun.term(), holder);
     }
     return begun;
   }
 
-  private Begun beginAfter(Term last, Owner owner) {
+  private Begun beginAfter(Term last, Holder holder) {
     try {
-      return store instanceof StoredStop.Keeper it
-          ? it.beginAfterTerm(last, owner)
-          : store.begin(owner);
+      return store.beginAfterTerm(last, holder);
     } catch (MillraceException e) {
       throw e.failure() instanceof Failure.Fenced ? changedMeanwhile() : e;
     }

@@ -3,7 +3,6 @@ package dev.millrace.cli.run;
 import dev.millrace.checkpoint.AuditStore;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
-import dev.millrace.checkpoint.internal.stop.StoredStop;
 import dev.millrace.cli.verify.Comparison;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.deadletters.DeadLetterFilter;
@@ -66,7 +65,7 @@ record WiredRecordReader(
                 .edited(checkpoint.map(Checkpoint::copy).orElse(CopyState.NONE).edits())
             ::includes;
     OptionalLong deadLetters = isRunning || stored.isEmpty() ? OptionalLong.empty() : deadLetters();
-    boolean isStopped = stored.flatMap(StoredStop::in).isPresent();
+    boolean isStopped = stored.flatMap(Stored::stop).isPresent();
     return new Reading(
         checkpoint
             .map(it -> records(it, deadLetters, scope, isStopped))

@@ -5,9 +5,9 @@ import dev.millrace.api.PipelineInfo;
 import dev.millrace.api.SnapshotInfo;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
+import dev.millrace.checkpoint.CheckpointStore.StoredStop;
 import dev.millrace.checkpoint.internal.age.Freshness;
 import dev.millrace.checkpoint.internal.age.TableTime;
-import dev.millrace.checkpoint.internal.stop.StoredStop;
 import dev.millrace.cli.common.InstanceSearch;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
@@ -47,7 +47,7 @@ record StoredStatus(
               .flatMap(it -> InstanceSearch.of(config).runningOwner(it, pipeline.name()))
               .map(CheckpointStore.Owner::address),
           found.flatMap(Stored::checkpoint),
-          found.flatMap(StoredStop::in));
+          found.flatMap(Stored::stop));
     }
   }
 

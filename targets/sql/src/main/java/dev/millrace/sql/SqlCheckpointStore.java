@@ -1,10 +1,11 @@
 package dev.millrace.sql;
 
 import dev.millrace.checkpoint.AuditStore;
+import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.internal.BatchChain;
 import dev.millrace.checkpoint.internal.CheckpointDelta;
 import dev.millrace.checkpoint.internal.Continuity;
-import dev.millrace.checkpoint.internal.stop.StoredStop;
+import dev.millrace.checkpoint.internal.stop.StoredStops;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>After a transient error the {@link Database} is closed, and the next call opens a new one.
  */
-public final class SqlCheckpointStore implements StoredStop.Keeper, AuditStore {
+public final class SqlCheckpointStore implements CheckpointStore, AuditStore {
   private final Place place;
   private final StateTable state;
   private final AuditTable audit;
@@ -111,16 +112,16 @@ public final class SqlCheckpointStore implements StoredStop.Keeper, AuditStore {
   }
 
   @Override
-  public Begun begin(Owner owner) {
-    return begin(owner, any -> {});
+  public Begun begin(Holder holder) {
+    return begin(holder, any -> {});
   }
 
   @Override
-  public Begun beginAfterTerm(Term seen, Owner owner) {
-    return begin(owner, stored -> StoredStop.requireTerm(seen, stored));
+  public Begun beginAfterTerm(Term seen, Holder holder) {
+    return begin(holder, stored -> StoredStops.requireTerm(seen, stored));
   }
 
-  private Begun begin(Owner owner, Consumer<Term> checkTerm) {
+  private Begun begin(Holder holder, Consumer<Term> checkTerm) {
     on(database -> {
       database.prepare();
       return true;
@@ -133,12 +134,17 @@ public final class SqlCheckpointStore implements StoredStop.Keeper, AuditStore {
           Optional<Stored> before = state.read(connection);
           Term last = before.map(Stored::term).orElse(Term.NONE);
           checkTerm.accept(last);
-          StoredStop.refuseStart(before.flatMap(Stored::owner), owner);
+          StoredStops.refuseStart(before.flatMap(Stored::holder), holder);
           Term term = last.next();
           state.setTerm(connection, term);
-          state.setOwner(connection, term, Optional.of(owner));
+          state.setHolder(connection, term, Optional.of(holder));
           return new Begun(term, before.flatMap(Stored::checkpoint));
         });
+  }
+
+  @Override
+  public boolean keepsStops() {
+    return true;
   }
 
   @Override
@@ -273,7 +279,7 @@ public final class SqlCheckpointStore implements StoredStop.Keeper, AuditStore {
     write(
         "recording the stop in",
         connection -> {
-          state.setOwner(connection, term, Optional.empty());
+          state.setHolder(connection, term, Optional.empty());
           return true;
         });
   }

@@ -59,7 +59,7 @@ final class EarlierPipelines {
                   .checkpoint()
                   .map(it ->
                       EarlierPipeline.of(
-                          pipeline, it, state.owner().isEmpty(), Namespace::toString)))
+                          pipeline, it, state.holder().isEmpty(), Namespace::toString)))
           .orElse(unknown);
     }
   }

@@ -1,2 +1,2 @@
-/** How a checkpoint store keeps a stop on request: see {@code StoredStop}. */
+/** The rules for a stop on request in a checkpoint store. */
 package dev.millrace.checkpoint.internal.stop;

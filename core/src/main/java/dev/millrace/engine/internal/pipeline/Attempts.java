@@ -1,7 +1,7 @@
 package dev.millrace.engine.internal.pipeline;
 
 import dev.millrace.checkpoint.CheckpointStore.Owner;
-import dev.millrace.checkpoint.internal.stop.StoredStop;
+import dev.millrace.checkpoint.CheckpointStore.StoredStop;
 import dev.millrace.engine.CopyPlan;
 import dev.millrace.engine.PipelinePlan;
 import dev.millrace.engine.internal.snapshot.SnapshotRules;

@@ -4,7 +4,7 @@ import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Begun;
 import dev.millrace.checkpoint.CheckpointStore.Owner;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
-import dev.millrace.checkpoint.internal.stop.StoredStop;
+import dev.millrace.checkpoint.CheckpointStore.StoredStop;
 import dev.millrace.ha.Leadership.Lead;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
@@ -128,7 +128,7 @@ final class LeadershipTerm {
   /** See {@link StoredStopCheck#find}. A stop cannot be stored under this leader's own term. */
   Optional<Stored> findStoredStop(CheckpointStore store, MillraceException startError) {
     Optional<Stored> stored = term == null ? stopCheck.find(store, startError) : Optional.empty();
-    storedStop = stored.flatMap(StoredStop::in);
+    storedStop = stored.flatMap(Stored::stop);
     return stored;
   }
 

@@ -2,7 +2,6 @@ package dev.millrace.engine.internal.pipeline;
 
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
-import dev.millrace.checkpoint.internal.stop.StoredStop;
 import dev.millrace.engine.PipelinePlan;
 import dev.millrace.internal.log.CodedLog;
 import dev.millrace.model.Checkpoint;
@@ -49,7 +48,7 @@ public final class Rehearsal {
     try {
       CheckpointStore store = resources.keep(plan.store().get());
       Optional<Stored> state = store.read();
-      if (state.flatMap(StoredStop::in).isPresent()) {
+      if (state.flatMap(Stored::stop).isPresent()) {
         return false;
       }
       Optional<Checkpoint> stored = state.flatMap(Stored::checkpoint);

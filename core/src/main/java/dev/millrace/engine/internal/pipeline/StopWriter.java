@@ -2,7 +2,8 @@ package dev.millrace.engine.internal.pipeline;
 
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
-import dev.millrace.checkpoint.internal.stop.StoredStop;
+import dev.millrace.checkpoint.CheckpointStore.StoredStop;
+import dev.millrace.checkpoint.internal.stop.StoredStops;
 import dev.millrace.engine.PipelinePlan;
 import dev.millrace.engine.internal.pipeline.Pipeline.LastBatch;
 import dev.millrace.ha.Leadership.Lead;
@@ -150,14 +151,14 @@ public final class StopWriter {
 
   private void storeStop(LimitedWrite write, StoredStop stop, Lead lead) {
     CheckpointStore store = write.openStore();
-    if (!(store instanceof StoredStop.Keeper)) {
+    if (!store.keepsStops()) {
       throw Failure.fatal(
           "MR-STOP-REFUSED", "the checkpoint store of this target cannot keep a stop");
     }
     lead.confirm();
     Optional<Stored> before = store.read();
-    if (before.flatMap(StoredStop::in).isEmpty()) {
-      store.begin(stop.asOwner());
+    if (before.flatMap(Stored::stop).isEmpty()) {
+      store.begin(stop);
     }
     // Without a checkpoint, a record of this name belongs to a pipeline of another source.
     if (before.flatMap(Stored::checkpoint).isPresent()) {
@@ -187,7 +188,7 @@ public final class StopWriter {
                   }
                 });
           }
-          StoredStop.lift(store);
+          StoredStops.lift(store);
         });
   }
 

@@ -4,7 +4,8 @@ import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Begun;
 import dev.millrace.checkpoint.CheckpointStore.Owner;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
-import dev.millrace.checkpoint.internal.stop.StoredStop;
+import dev.millrace.checkpoint.CheckpointStore.StoredStop;
+import dev.millrace.checkpoint.internal.stop.StoredStops;
 import dev.millrace.model.MillraceException;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -23,10 +24,10 @@ record StoredStopCheck(SupervisorRequests requests) {
     try {
       begun = store.begin(owner);
     } catch (MillraceException e) {
-      if (!requests.isStartAsked() || !StoredStop.isRefusal(e)) {
+      if (!requests.isStartAsked() || !StoredStops.isRefusal(e)) {
         throw e;
       }
-      StoredStop.lift(store);
+      StoredStops.lift(store);
       begun = store.begin(owner);
     }
     requests.startIsDone();
@@ -40,18 +41,18 @@ record StoredStopCheck(SupervisorRequests requests) {
    * @return the stored state, if it has a stop that stays in force
    */
   Optional<Stored> find(CheckpointStore store, MillraceException startError) {
-    boolean isApart = store instanceof StoredStop.Keeper it && it.isApartFromTarget();
-    if (!requests.acceptsStops() || !(isApart || StoredStop.isRefusal(startError))) {
+    if (!requests.acceptsStops()
+        || !(store.isApartFromTarget() || StoredStops.isRefusal(startError))) {
       return Optional.empty();
     }
     try {
       if (requests.isStartAsked()) {
-        StoredStop.lift(store);
+        StoredStops.lift(store);
         return Optional.empty();
       }
-      return store.read().filter(it -> StoredStop.in(it).isPresent());
+      return store.read().filter(it -> it.stop().isPresent());
     } catch (MillraceException e) {
-      if (StoredStop.isRefusal(startError)) {
+      if (StoredStops.isRefusal(startError)) {
         throw e;
       }
       LOG.debug("cannot read whether the pipeline was stopped on request", e);

@@ -1,7 +1,8 @@
 package dev.millrace.targets.iceberg;
 
 import dev.millrace.checkpoint.AuditStore;
-import dev.millrace.checkpoint.internal.stop.StoredStop;
+import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.checkpoint.internal.stop.StoredStops;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
@@ -22,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The term and the checkpoint in the state table, which the pipeline's sink writes too. */
-final class IcebergCheckpointStore implements StoredStop.Keeper, AuditStore {
+final class IcebergCheckpointStore implements CheckpointStore, AuditStore {
   private static final Logger LOG = LoggerFactory.getLogger(IcebergCheckpointStore.class);
   private static final Duration FLUSH_WITHIN = Duration.ofSeconds(5);
 
@@ -46,23 +47,28 @@ final class IcebergCheckpointStore implements StoredStop.Keeper, AuditStore {
   }
 
   @Override
-  public Begun begin(Owner owner) {
-    return begin(owner, any -> {});
+  public Begun begin(Holder holder) {
+    return begin(holder, any -> {});
   }
 
   @Override
-  public Begun beginAfterTerm(Term seen, Owner owner) {
-    return begin(owner, stored -> StoredStop.requireTerm(seen, stored));
+  public Begun beginAfterTerm(Term seen, Holder holder) {
+    return begin(holder, stored -> StoredStops.requireTerm(seen, stored));
   }
 
-  private Begun begin(Owner owner, Consumer<Term> checkTerm) {
+  private Begun begin(Holder holder, Consumer<Term> checkTerm) {
     LakeState begun =
         update(it -> {
           checkTerm.accept(new Term(it.term()));
-          StoredStop.refuseStart(Optional.ofNullable(it.owner()), owner);
-          return it.ownedBy(it.term() + 1, owner);
+          StoredStops.refuseStart(it.holder(), holder);
+          return it.ownedBy(it.term() + 1, holder);
         });
     return new Begun(new Term(begun.term()), begun.parsedCheckpoint());
+  }
+
+  @Override
+  public boolean keepsStops() {
+    return true;
   }
 
   @Override
@@ -86,9 +92,7 @@ final class IcebergCheckpointStore implements StoredStop.Keeper, AuditStore {
   public Optional<Stored> read() {
     return Optional.of(call(state::read))
         .filter(it -> it.term() > 0)
-        .map(it ->
-            new Stored(
-                new Term(it.term()), it.parsedCheckpoint(), Optional.ofNullable(it.owner())));
+        .map(it -> new Stored(new Term(it.term()), it.parsedCheckpoint(), it.holder()));
   }
 
   @Override

@@ -1,8 +1,8 @@
 package dev.millrace.targets.kafka;
 
-import dev.millrace.checkpoint.CheckpointStore.Owner;
+import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.internal.Continuity;
-import dev.millrace.checkpoint.internal.stop.StoredStop;
+import dev.millrace.checkpoint.internal.stop.StoredStops;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * write. Otherwise it writes outside a transaction, because taking the transactional id would fence
  * the running sink.
  */
-final class KafkaCheckpointStore implements StoredStop.Keeper {
+final class KafkaCheckpointStore implements CheckpointStore {
   private final KafkaTarget config;
   private final Clients clients;
   private final Admin admin;
@@ -97,16 +97,16 @@ final class KafkaCheckpointStore implements StoredStop.Keeper {
    * transactional id last fences the other.
    */
   @Override
-  public Begun begin(Owner owner) {
-    return begin(owner, any -> {});
+  public Begun begin(Holder holder) {
+    return begin(holder, any -> {});
   }
 
   @Override
-  public Begun beginAfterTerm(Term seen, Owner owner) {
-    return begin(owner, stored -> StoredStop.requireTerm(seen, stored));
+  public Begun beginAfterTerm(Term seen, Holder holder) {
+    return begin(holder, stored -> StoredStops.requireTerm(seen, stored));
   }
 
-  private Begun begin(Owner owner, Consumer<Term> checkTerm) {
+  private Begun begin(Holder holder, Consumer<Term> checkTerm) {
     lastSavedMark = null;
     return translatingErrors(
         "taking over the pipeline in",
@@ -118,12 +118,12 @@ final class KafkaCheckpointStore implements StoredStop.Keeper {
           StateTopic.State begun =
               replaceState(found -> {
                 checkTerm.accept(found.term());
-                StoredStop.refuseStart(found.owner(), owner);
+                StoredStops.refuseStart(found.holder(), holder);
                 StateTopic.State before =
                     isReplaced && found.equals(StateTopic.State.NONE)
                         ? StateTopic.State.lost(Term.NONE)
                         : found;
-                return before.in(before.term().next(), Optional.of(owner));
+                return before.in(before.term().next(), Optional.of(holder));
               });
           hasTerm = true;
           return new Begun(begun.term(), begun.checkpoint());
@@ -192,6 +192,11 @@ final class KafkaCheckpointStore implements StoredStop.Keeper {
       }
       throw e;
     }
+  }
+
+  @Override
+  public boolean keepsStops() {
+    return true;
   }
 
   @Override
@@ -299,7 +304,7 @@ final class KafkaCheckpointStore implements StoredStop.Keeper {
     StateTopic.State found = translatingErrors("reading the resume position from", this::readState);
     return found.term().equals(Term.NONE)
         ? Optional.empty()
-        : Optional.of(new Stored(found.term(), found.checkpoint(), found.owner()));
+        : Optional.of(new Stored(found.term(), found.checkpoint(), found.holder()));
   }
 
   @Override
@@ -348,7 +353,7 @@ final class KafkaCheckpointStore implements StoredStop.Keeper {
               if (found.term().compareTo(term) > 0) {
                 requireTerm(term, found);
               }
-              return change.apply(found.in(term, found.owner()));
+              return change.apply(found.in(term, found.holder()));
             }));
   }
 

@@ -97,7 +97,7 @@ record KafkaRecords(KafkaTarget config, String pipeline, KafkaCheckpointStore st
   @Override
   public void delete(Term term, Deletion deletion) {
     if (deletion.includesPosition()) {
-      store.replaceState(term, it -> StateTopic.State.NONE.in(term, it.owner()));
+      store.replaceState(term, it -> StateTopic.State.NONE.in(term, it.holder()));
     }
   }
 

@@ -151,7 +151,7 @@ public final class SqlOwnerStore implements OwnerStore {
             .flatMap(row ->
                 row.checkpoint()
                     .map(it ->
-                        EarlierPipeline.of(name, it, row.owner().isEmpty(), this::tableOf)
+                        EarlierPipeline.of(name, it, row.holder().isEmpty(), this::tableOf)
                             .alsoWriting(
                                 EarlierPipeline.streamedAmong(present, it), this::tableOf)))
             .ifPresent(earlier::add);

@@ -1,9 +1,10 @@
 package dev.millrace.sql.state;
 
-import dev.millrace.checkpoint.CheckpointStore.Owner;
+import dev.millrace.checkpoint.CheckpointStore.Holder;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
 import dev.millrace.checkpoint.internal.BatchChain;
 import dev.millrace.checkpoint.internal.Continuity;
+import dev.millrace.checkpoint.internal.StoredHolder;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Format;
@@ -182,7 +183,7 @@ public final class StateTable {
         text == null ? Optional.empty() : Optional.of(reader.read(text)),
         instance == null
             ? Optional.empty()
-            : Optional.of(new Owner(instance, address == null ? "" : address)));
+            : Optional.of(new StoredHolder(instance, address == null ? "" : address).parse()));
   }
 
   /**
@@ -265,13 +266,14 @@ public final class StateTable {
   }
 
   /** Records the instance that runs the pipeline. Does nothing if the stored term differs. */
-  public void setOwner(Connection connection, Term term, Optional<Owner> owner)
+  public void setHolder(Connection connection, Term term, Optional<Holder> holder)
       throws SQLException {
+    Optional<StoredHolder> owner = holder.map(StoredHolder::of);
     tableIn(connection)
         .update(
             "UPDATE %s SET owner_instance = ?, owner_address = ? WHERE pipeline = ? AND term = ?",
-            owner.map(Owner::instance).orElse(null),
-            owner.map(Owner::address).orElse(null),
+            owner.map(StoredHolder::instance).orElse(null),
+            owner.map(StoredHolder::address).orElse(null),
             pipeline,
             term.number());
   }

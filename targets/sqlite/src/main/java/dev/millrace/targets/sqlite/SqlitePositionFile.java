@@ -33,7 +33,7 @@ public final class SqlitePositionFile implements PositionFile {
     Optional<CheckpointStore.Stored> termOnly =
         trial
             .stored()
-            .map(it -> new CheckpointStore.Stored(it.term(), Optional.empty(), it.owner()));
+            .map(it -> new CheckpointStore.Stored(it.term(), Optional.empty(), it.holder()));
     return SqliteCheck.run(
         new SqliteTarget(file, TableOptions.USUAL),
         new Trial(trial.pipeline(), termOnly, trial.documents()));

@@ -1,7 +1,8 @@
 package dev.millrace.targets.iceberg.commit;
 
-import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.checkpoint.CheckpointStore.Holder;
 import dev.millrace.checkpoint.internal.Continuity;
+import dev.millrace.checkpoint.internal.StoredHolder;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Term;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record LakeState(
     long term,
-    CheckpointStore.@Nullable Owner owner,
+    @Nullable StoredHolder owner,
     String writer,
     String checkpoint,
     Contents contents,
@@ -27,6 +28,10 @@ public record LakeState(
 
   public static ValueTable<LakeState> in(Lake lake) {
     return new ValueTable<>(lake, "state", LakeState.class, EMPTY);
+  }
+
+  public Optional<Holder> holder() {
+    return Optional.ofNullable(owner).map(StoredHolder::parse);
   }
 
   public Optional<Checkpoint> parsedCheckpoint() {
@@ -55,8 +60,9 @@ public record LakeState(
     return this;
   }
 
-  public LakeState ownedBy(long nextTerm, CheckpointStore.@Nullable Owner next) {
-    return new LakeState(nextTerm, next, writer, checkpoint, contents, pending);
+  public LakeState ownedBy(long nextTerm, @Nullable Holder next) {
+    StoredHolder stored = next == null ? null : StoredHolder.of(next);
+    return new LakeState(nextTerm, stored, writer, checkpoint, contents, pending);
   }
 
   LakeState fencedBy(Term next, String nextWriter) {

@@ -146,7 +146,8 @@ public final class RecordOwners {
     return self.isPresent()
         && state
             .checkpoint()
-            .map(it -> EarlierPipeline.of(writer, it, state.owner().isEmpty(), Namespace::toString))
+            .map(
+                it -> EarlierPipeline.of(writer, it, state.holder().isEmpty(), Namespace::toString))
             .filter(it -> it.yieldsTo(self.get(), collection.toString()))
             .isPresent();
   }

@@ -1,8 +1,9 @@
 package dev.millrace.targets.kafka.topics;
 
-import dev.millrace.checkpoint.CheckpointStore.Owner;
+import dev.millrace.checkpoint.CheckpointStore.Holder;
 import dev.millrace.checkpoint.internal.CheckpointDelta;
 import dev.millrace.checkpoint.internal.DeltaBase;
+import dev.millrace.checkpoint.internal.StoredHolder;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
@@ -82,14 +83,14 @@ public final class StateTopic {
    *
    * @param term the newest term
    * @param checkpoint empty if the pipeline has never written one, or it is lost
-   * @param owner the instance that began the term; empty if it is unknown or has stopped
+   * @param holder what the term was taken for; empty if it is unknown, or the term was released
    * @param catalog the topics that the pipeline has written to
    * @param isLost whether the pipeline had a checkpoint that the topic no longer has
    */
   public record State(
       Term term,
       Optional<Checkpoint> checkpoint,
-      Optional<Owner> owner,
+      Optional<Holder> holder,
       TopicCatalog catalog,
       boolean isLost) {
     public static final State NONE =
@@ -105,16 +106,16 @@ public final class StateTopic {
 
     /** Returns this state with another checkpoint. */
     public State at(Checkpoint next) {
-      return new State(term, Optional.of(next), owner, catalog, false);
+      return new State(term, Optional.of(next), holder, catalog, false);
     }
 
-    /** Returns this state with another term and owner. */
-    public State in(Term next, Optional<Owner> nextOwner) {
-      return new State(next, checkpoint, nextOwner, catalog, isLost);
+    /** Returns this state with another term and holder. */
+    public State in(Term next, Optional<Holder> nextHolder) {
+      return new State(next, checkpoint, nextHolder, catalog, isLost);
     }
 
     public State with(TopicCatalog next) {
-      return new State(term, checkpoint, owner, next, isLost);
+      return new State(term, checkpoint, holder, next, isLost);
     }
   }
 
@@ -196,7 +197,7 @@ public final class StateTopic {
     return new State(
         term,
         latest,
-        isReleased ? Optional.empty() : owner(state),
+        isReleased ? Optional.empty() : holder(state),
         state.containsKey("catalog") ? catalog(state).addedTo(catalog(full)) : catalog(full),
         latest.isEmpty() && state.containsKey("lost"));
   }
@@ -264,11 +265,12 @@ public final class StateTopic {
         : Optional.empty();
   }
 
-  private static Optional<Owner> owner(BsonDocument state) {
+  private static Optional<Holder> holder(BsonDocument state) {
     return state.containsKey("instance")
         ? Optional.of(
-            new Owner(
-                state.getString("instance").getValue(), state.getString("address").getValue()))
+            new StoredHolder(
+                    state.getString("instance").getValue(), state.getString("address").getValue())
+                .parse())
         : Optional.empty();
   }
 
@@ -294,7 +296,8 @@ public final class StateTopic {
   public PendingRecord next(State state) {
     BsonDocument value = documentWithTerm(state.term());
     state
-        .owner()
+        .holder()
+        .map(StoredHolder::of)
         .ifPresent(owner ->
             value
                 .append("instance", new BsonString(owner.instance()))

@@ -240,7 +240,7 @@ public final class KafkaSink
         new TopicRecovery(config, topics, found.catalog(), snapshots)
             .run(deadLetters.collections(), warnings);
     // The state to store has the term of this process, and keeps the owner that was recorded.
-    StateTopic.State stateToStore = found.in(term, found.owner()).with(recovered.catalog());
+    StateTopic.State stateToStore = found.in(term, found.holder()).with(recovered.catalog());
     DataMark mark = DataMark.of(found.checkpoint());
     if (!recovered.incomplete().isEmpty()) {
       // Topics of these collections have lost records. Schedule new snapshots in the checkpoint.

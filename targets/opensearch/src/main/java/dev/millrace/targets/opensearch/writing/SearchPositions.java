@@ -2,7 +2,8 @@ package dev.millrace.targets.opensearch.writing;
 
 import dev.millrace.checkpoint.internal.AdoptingStore;
 import dev.millrace.checkpoint.internal.MovedStore;
-import dev.millrace.checkpoint.internal.stop.StoredStop;
+import dev.millrace.checkpoint.internal.StoredHolder;
+import dev.millrace.checkpoint.internal.stop.StoredStops;
 import dev.millrace.internal.advice.Messages;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
@@ -34,7 +35,7 @@ import tools.jackson.databind.node.ObjectNode;
  * the audit's progress as one document for each collection. These {@linkplain RecordIndex records}
  * are saved separately from the batches of changes.
  */
-public final class SearchPositions implements AdoptingStore, StoredStop.Keeper {
+public final class SearchPositions implements AdoptingStore {
   private static final Stored NEVER_RAN = new Stored(Term.NONE, Optional.empty(), Optional.empty());
 
   private final RecordIndex index;
@@ -60,8 +61,8 @@ public final class SearchPositions implements AdoptingStore, StoredStop.Keeper {
    * Begins a new term for the instance {@code owner}, and returns it with the stored checkpoint.
    */
   @Override
-  public Begun begin(Owner owner) {
-    return beginAfter(NEVER_RAN, owner);
+  public Begun begin(Holder holder) {
+    return beginAfter(NEVER_RAN, holder);
   }
 
   /**
@@ -70,24 +71,29 @@ public final class SearchPositions implements AdoptingStore, StoredStop.Keeper {
    * @param earlier the state in the former store, which is merged with the state in this index
    */
   @Override
-  public Begun beginAfter(Stored earlier, Owner owner) {
-    return begin(earlier, owner, any -> {});
+  public Begun beginAfter(Stored earlier, Holder holder) {
+    return begin(earlier, holder, any -> {});
   }
 
   @Override
-  public Begun beginAfterTerm(Term seen, Owner owner) {
-    return begin(NEVER_RAN, owner, stored -> StoredStop.requireTerm(seen, stored));
+  public Begun beginAfterTerm(Term seen, Holder holder) {
+    return begin(NEVER_RAN, holder, stored -> StoredStops.requireTerm(seen, stored));
   }
 
-  private Begun begin(Stored earlier, Owner owner, Consumer<Term> checkTerm) {
+  private Begun begin(Stored earlier, Holder holder, Consumer<Term> checkTerm) {
     index.create();
     return enterTerm(
         update(own -> {
           Stored last = MovedStore.merge(own, earlier);
           checkTerm.accept(last.term());
-          StoredStop.refuseStart(last.owner(), owner);
-          return new Stored(last.term().next(), last.checkpoint(), Optional.of(owner));
+          StoredStops.refuseStart(last.holder(), holder);
+          return new Stored(last.term().next(), last.checkpoint(), Optional.of(holder));
         }));
+  }
+
+  @Override
+  public boolean keepsStops() {
+    return true;
   }
 
   @Override
@@ -112,7 +118,7 @@ public final class SearchPositions implements AdoptingStore, StoredStop.Keeper {
                 .filter(stored -> stored.supersedes(checkpoint))
                 .isPresent()
             ? it
-            : new Stored(it.term(), Optional.of(checkpoint), it.owner()));
+            : new Stored(it.term(), Optional.of(checkpoint), it.holder()));
     return Optional.empty();
   }
 
@@ -123,7 +129,7 @@ public final class SearchPositions implements AdoptingStore, StoredStop.Keeper {
 
   @Override
   public void deleteCheckpoint(Term term) {
-    update(it -> new Stored(term, Optional.empty(), requireTerm(term, it).owner()));
+    update(it -> new Stored(term, Optional.empty(), requireTerm(term, it).holder()));
   }
 
   /** Records that the term's instance has shut down. Does nothing if another term is stored. */
@@ -225,7 +231,8 @@ public final class SearchPositions implements AdoptingStore, StoredStop.Keeper {
     ObjectNode fields = Json.of("{'term': %s}", state.term().number());
     state.checkpoint().ifPresent(it -> fields.put("checkpoint", it.toJson()));
     state
-        .owner()
+        .holder()
+        .map(StoredHolder::of)
         .ifPresent(
             it -> fields.put("owner_instance", it.instance()).put("owner_address", it.address()));
     return fields;
@@ -240,7 +247,8 @@ public final class SearchPositions implements AdoptingStore, StoredStop.Keeper {
                 it.path("checkpoint").stringValueOpt().map(Checkpoint::ofJson),
                 it.path("owner_instance")
                     .stringValueOpt()
-                    .map(instance -> new Owner(instance, it.path("owner_address").asString("")))))
+                    .map(instance ->
+                        new StoredHolder(instance, it.path("owner_address").asString("")).parse())))
         .orElse(NEVER_RAN);
   }
 
