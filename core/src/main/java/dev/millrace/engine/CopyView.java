@@ -6,6 +6,7 @@ import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import java.util.List;
 import java.util.Optional;
 
@@ -56,7 +57,7 @@ public record CopyView(
   public record Collection(
       Namespace namespace,
       CollectionCopy.Status status,
-      String reason,
+      Reason reason,
       long copied,
       long estimated,
       int rangesComplete,

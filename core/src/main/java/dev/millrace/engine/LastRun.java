@@ -1,6 +1,7 @@
 package dev.millrace.engine;
 
 import dev.millrace.internal.Unlisted;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import java.util.Map;
@@ -17,4 +18,4 @@ public record LastRun(
     Term term,
     CopyView copy,
     long deadLetters,
-    Map<Namespace, Map<String, Long>> missingValues) {}
+    Map<Namespace, Map<MissingField, Long>> missingValues) {}

@@ -13,6 +13,7 @@ import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
 import dev.millrace.sink.Sink;
@@ -200,7 +201,7 @@ public final class Supervisor implements AutoCloseable {
    * Counts the document values that are missing from their columns, by collection and field path;
    * empty while the pipeline does not run.
    */
-  public Map<Namespace, Map<String, Long>> missingValues() {
+  public Map<Namespace, Map<MissingField, Long>> missingValues() {
     return sink().map(Sink::missingValues).orElse(Map.of());
   }
 

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param generation identifies this snapshot of the collection
  * @param replaces whether the target may have rows from before this snapshot, which are removed
  *     when the snapshot completes
- * @param reason why the snapshot cannot continue, for display; empty if it can
+ * @param reason why the snapshot cannot continue, or why there is none; otherwise empty
  * @param ranges the ranges of {@code _id}s with their progress; adjacent complete ones are merged
  * @param copied the rows delivered so far, without those that were skipped because a change event
  *     was newer; it grows when all rows of one read are delivered
@@ -28,7 +28,7 @@ public record CollectionCopy(
     Generation generation,
     Status status,
     boolean replaces,
-    String reason,
+    Reason reason,
     List<KeyRange> ranges,
     long copied,
     long estimated,
@@ -38,7 +38,7 @@ public record CollectionCopy(
       Generation generation,
       Status status,
       boolean replaces,
-      String reason,
+      Reason reason,
       List<KeyRange> ranges,
       long copied,
       long estimated) {
@@ -60,12 +60,14 @@ public record CollectionCopy(
      * as consistent with the source.
      */
     PENDING,
-    /**
-     * As {@link #PENDING}, but the snapshot is blocked: MongoDB denies the read, a changed filter
-     * matches no document, it would show private values, or the collection is replaced too often.
-     * The reason tells which.
-     */
+    /** The snapshot is blocked, because the source denies the read. */
     UNREADABLE,
+    /** The snapshot is blocked, because a changed filter matches no document. */
+    FILTER_HELD,
+    /** The snapshot is blocked, because it would show private values. */
+    PRIVATE_HELD,
+    /** The snapshot is blocked, because the collection is replaced too often. */
+    REPLACED,
     /** The snapshot is complete, or the collection never needed one. */
     DONE,
     /**
@@ -78,7 +80,25 @@ public record CollectionCopy(
 
     /** Whether the snapshot is still incomplete. */
     public boolean isPending() {
-      return this == PENDING || this == UNREADABLE;
+      return this == PENDING || isBlocked();
+    }
+
+    /** Whether the snapshot is incomplete, and cannot advance. */
+    public boolean isBlocked() {
+      return switch (this) {
+        case UNREADABLE, FILTER_HELD, PRIVATE_HELD, REPLACED -> true;
+        case PENDING, DONE, NOT_COPYABLE, LEFT -> false;
+      };
+    }
+
+    /** The status of a snapshot that is blocked for this reason. */
+    public static Status blockedBy(Reason reason) {
+      return switch (reason.kind()) {
+        case FILTER_HELD -> FILTER_HELD;
+        case PRIVATE_HELD -> PRIVATE_HELD;
+        case REPLACED -> REPLACED;
+        default -> UNREADABLE;
+      };
     }
   }
 
@@ -100,12 +120,12 @@ public record CollectionCopy(
    * A collection that needs no snapshot: the stream reported its creation, or it no longer exists.
    */
   public static CollectionCopy empty(@Nullable UUID uuid, Generation generation) {
-    return new CollectionCopy(uuid, generation, Status.DONE, false, "", List.of(), 0, 0);
+    return new CollectionCopy(uuid, generation, Status.DONE, false, Reason.NONE, List.of(), 0, 0);
   }
 
   /** Returns the state of a collection that the pipeline no longer follows. */
   public static CollectionCopy left(Generation generation) {
-    return new CollectionCopy(null, generation, Status.LEFT, false, "", List.of(), 0, 0);
+    return new CollectionCopy(null, generation, Status.LEFT, false, Reason.NONE, List.of(), 0, 0);
   }
 
   /**
@@ -126,12 +146,16 @@ public record CollectionCopy(
   public static CollectionCopy pending(
       @Nullable UUID uuid, Generation generation, boolean replaces) {
     return new CollectionCopy(
-        uuid, generation, Status.PENDING, replaces, "", List.of(KeyRange.ALL), 0, -1);
+        uuid, generation, Status.PENDING, replaces, Reason.NONE, List.of(KeyRange.ALL), 0, -1);
   }
 
-  public CollectionCopy withStatus(Status next, String why) {
+  public CollectionCopy withStatus(Status next, Reason why) {
     return new CollectionCopy(
         uuid, generation, next, replaces, why, ranges, copied, estimated, recovery);
+  }
+
+  public CollectionCopy blockedBy(Reason why) {
+    return withStatus(Status.blockedBy(why), why);
   }
 
   public CollectionCopy withRanges(List<KeyRange> next, long rows) {
@@ -176,7 +200,7 @@ public record CollectionCopy(
   /** Returns the state after the snapshot is complete. */
   public CollectionCopy done() {
     return new CollectionCopy(
-        uuid, generation, Status.DONE, false, "", List.of(), copied, estimated);
+        uuid, generation, Status.DONE, false, Reason.NONE, List.of(), copied, estimated);
   }
 
   public CollectionCopy with(Recovery next) {
@@ -205,7 +229,7 @@ public record CollectionCopy(
         generation,
         Status.PENDING,
         true,
-        "",
+        Reason.NONE,
         List.of(KeyRange.ALL),
         copied,
         estimated,
@@ -220,7 +244,7 @@ public record CollectionCopy(
         generation,
         Status.DONE,
         false,
-        "",
+        Reason.NONE,
         List.of(),
         copied,
         estimated,

@@ -108,7 +108,7 @@ final class SnapshotProgressMap extends AbstractMap<Namespace, CollectionCopy> {
       document.append("replaces", BsonBoolean.TRUE);
     }
     if (!copy.reason().isEmpty()) {
-      document.append("reason", new BsonString(copy.reason()));
+      document.append("reason", new BsonString(copy.reason().encoded()));
     }
     if (copy.copied() != 0) {
       document.append("n", new BsonInt64(copy.copied()));
@@ -129,17 +129,18 @@ final class SnapshotProgressMap extends AbstractMap<Namespace, CollectionCopy> {
   private static String word(CollectionCopy.Status status) {
     return switch (status) {
       case PENDING -> "PENDING";
-      case UNREADABLE -> "UNREADABLE";
+      // The reason tells these apart.
+      case UNREADABLE, FILTER_HELD, PRIVATE_HELD, REPLACED -> "UNREADABLE";
       case DONE -> "DONE";
       case NOT_COPYABLE -> "NOT_COPYABLE";
       case LEFT -> "LEFT";
     };
   }
 
-  private static CollectionCopy.Status status(String word) {
+  private static CollectionCopy.Status status(String word, Reason reason) {
     for (CollectionCopy.Status status : CollectionCopy.Status.values()) {
       if (word(status).equals(word)) {
-        return status;
+        return status.isBlocked() ? CollectionCopy.Status.blockedBy(reason) : status;
       }
     }
     throw new IllegalArgumentException("no status of a collection: " + word);
@@ -171,12 +172,13 @@ final class SnapshotProgressMap extends AbstractMap<Namespace, CollectionCopy> {
       ranges.add(new KeyRange(key(it, "a"), key(it, "z"), key(it, "d"), it.containsKey("c")));
     }
     UUID uuid = document.containsKey("u") ? document.getBinary("u").asUuid() : null;
+    Reason reason = Reason.decode(document.getString("reason", new BsonString("")).getValue());
     return new CollectionCopy(
         uuid,
         new Generation(document.getString("g").getValue(), document.getTimestamp("t").getValue()),
-        status(document.getString("s").getValue()),
+        status(document.getString("s").getValue(), reason),
         document.containsKey("replaces"),
-        document.getString("reason", new BsonString("")).getValue(),
+        reason,
         ranges,
         document.getNumber("n", new BsonInt64(0)).longValue(),
         document.getNumber("of", new BsonInt64(0)).longValue(),

@@ -4,7 +4,9 @@ import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Finding;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -144,14 +146,13 @@ public interface SinkDefaults {
   }
 
   /**
-   * The number of values that documents have but the target's columns lack, by collection and field
-   * path. A path can have the mark of {@code MissingValues.ofRightType}. A target that cannot count
-   * its rows cheaply reports those that it has written since it was opened. Thread-safe; must not
-   * block.
+   * The number of values that documents have but the target's columns lack, by collection and
+   * field. A target that cannot count its rows cheaply reports those that it has written since it
+   * was opened. Thread-safe; must not block.
    *
    * @see dev.millrace.table.MissingValues
    */
-  default Map<Namespace, Map<String, Long>> missingValues() {
+  default Map<Namespace, Map<MissingField, Long>> missingValues() {
     return Map.of();
   }
 
@@ -201,7 +202,7 @@ public interface SinkDefaults {
    *       suspension yet.
    * </ul>
    */
-  default Map<Namespace, String> suspended() {
+  default Map<Namespace, Reason> suspended() {
     return Map.of();
   }
 

@@ -6,6 +6,7 @@ import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
+import dev.millrace.model.Reason;
 import dev.millrace.model.internal.CollectionEnd;
 import java.util.List;
 import java.util.Map;
@@ -184,11 +185,11 @@ public interface CopySource extends AutoCloseable {
     }
 
     /** A view, a time series, or a configured collection that does not exist. */
-    record NotCopyable(String reason) implements Entry {
+    record NotCopyable(Reason reason) implements Entry {
       /** A configured collection that does not exist. */
       public static final NotCopyable ABSENT =
-          // Checkpoints store this text, and internal.Reason reads its words up to the colon.
-          new NotCopyable("does not exist yet: Millrace replicates it from its first document");
+          new NotCopyable(
+              Reason.Kind.ABSENT.with("Millrace replicates it from its first document"));
     }
   }
 

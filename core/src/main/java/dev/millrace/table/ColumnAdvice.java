@@ -1,10 +1,10 @@
 package dev.millrace.table;
 
 import dev.millrace.internal.Internal;
-import dev.millrace.internal.MissingField;
 import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.advice.Shell;
 import dev.millrace.internal.log.Phrase;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 
 /**
@@ -28,13 +28,18 @@ public final class ColumnAdvice {
    */
   @Internal
   public static Phrase phrase(Namespace namespace, String field) {
+    return phrase(namespace, MissingField.of(field));
+  }
+
+  /** Returns the advice for the cause of the missing values. */
+  public static Phrase phrase(Namespace namespace, MissingField field) {
     String collection = Shell.name(namespace.toString());
-    return switch (MissingField.decode(field).cause()) {
+    return switch (field.cause()) {
       case OTHER_TYPE ->
           Phrase.of(
               "If the field has a new type, stop the pipeline and run `{} {name}`. It changes the column only if all documents agree on the type. For mixed types, try =text or =json after the field's name",
               RETYPE,
-              argument(namespace, field));
+              argument(namespace, field.path()));
       case UNKNOWN_TYPE -> Phrase.of("`millrace verify` shows whether another type would help");
       case NOT_CONVERTIBLE ->
           Phrase.of(

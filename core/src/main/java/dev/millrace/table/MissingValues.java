@@ -1,13 +1,15 @@
 package dev.millrace.table;
 
-import dev.millrace.internal.MissingField;
-import dev.millrace.internal.MissingField.Cause;
 import dev.millrace.internal.Unlisted;
+import dev.millrace.model.MissingField;
+import dev.millrace.model.MissingField.Cause;
 import dev.millrace.model.Namespace;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -35,23 +37,23 @@ public final class MissingValues {
   private static final Pattern DATA =
       Pattern.compile("(?s)\\+?\\d[-\\d:./TZ ]*|[-\\p{XDigit}]{24,}|[^@]+@.+|.*\\p{Cc}.*");
 
-  private final Map<Namespace, Map<String, Long>> counts = new TreeMap<>();
+  private final Map<Namespace, NavigableMap<MissingField, Long>> counts = new TreeMap<>();
   private int fields;
 
   /** The names under which the values of each row are counted, for {@link #replace}. */
-  private final Map<Namespace, Map<String, List<String>>> rows = new HashMap<>();
+  private final Map<Namespace, Map<String, List<MissingField>>> rows = new HashMap<>();
 
   private int rowCount;
 
   /**
-   * @param field its path, as in {@link FieldRules}
    * @return whether these are the first values under this name, so that a target warns once
    */
-  public synchronized boolean add(Namespace namespace, String field, long count) {
+  public synchronized boolean add(Namespace namespace, MissingField field, long count) {
     if (count <= 0) {
       return false;
     }
-    Map<String, Long> its = counts.computeIfAbsent(namespace, any -> new TreeMap<>());
+    NavigableMap<MissingField, Long> its =
+        counts.computeIfAbsent(namespace, any -> new TreeMap<>());
     boolean isFirst = its.merge(nameIn(its, field), count, Long::sum) == count;
     if (isFirst) {
       fields++;
@@ -59,36 +61,43 @@ public final class MissingValues {
     return isFirst;
   }
 
-  private String nameIn(Map<String, Long> its, String field) {
-    String name = its.containsKey(field) ? field : causeOf(field).keyOf(shown(field));
+  private MissingField nameIn(Map<MissingField, Long> its, MissingField field) {
+    MissingField name = its.containsKey(field) ? field : field.at(shown(field.path()));
     return its.containsKey(name) || (its.size() < MAX_FIELDS_OF_COLLECTION && fields < MAX_FIELDS)
         ? name
-        : (isOfIndex(field) ? ofIndex(UNNAMED) : UNNAMED);
+        : (field.cause().isOfIndex() ? Cause.MAPPING : Cause.OTHER_TYPE).in(UNNAMED);
   }
 
   /**
    * Counts the values that a written row lacks, in place of those of its last write. Beyond 50,000
    * such rows, each write of a further row counts.
    *
-   * @param paths empty for a row that was deleted or lacks nothing
+   * @param lacking empty for a row that was deleted or lacks nothing
    */
-  public synchronized void replace(Namespace namespace, String row, List<String> paths) {
-    if (paths.isEmpty() && !hasRow(namespace, row)) {
+  public synchronized void replace(Namespace namespace, String row, List<MissingField> lacking) {
+    if (lacking.isEmpty() && !hasRow(namespace, row)) {
       return;
     }
-    Map<String, Long> its = counts.computeIfAbsent(namespace, any -> new TreeMap<>());
-    Map<String, List<String>> itsRows = rows.computeIfAbsent(namespace, any -> new HashMap<>());
-    List<String> before = itsRows.remove(row);
+    NavigableMap<MissingField, Long> its =
+        counts.computeIfAbsent(namespace, any -> new TreeMap<>());
+    Map<String, List<MissingField>> itsRows =
+        rows.computeIfAbsent(namespace, any -> new HashMap<>());
+    List<MissingField> before = itsRows.remove(row);
     if (before != null) {
       rowCount--;
-      for (String name : before) {
+      for (MissingField name : before) {
         fields -= its.merge(name, -1L, (a, b) -> a + b == 0 ? null : a + b) == null ? 1 : 0;
       }
     }
-    paths.forEach(path -> add(namespace, path, 1));
-    if (!paths.isEmpty() && rowCount < MAX_ROWS) {
+    lacking.forEach(field -> add(namespace, field, 1));
+    if (!lacking.isEmpty() && rowCount < MAX_ROWS) {
       rowCount++;
-      itsRows.put(row, paths.stream().map(path -> nameIn(its, path).intern()).toList());
+      // All rows share the keys of the counts, so that they need little memory.
+      itsRows.put(
+          row,
+          lacking.stream()
+              .map(field -> Objects.requireNonNull(its.ceilingKey(nameIn(its, field))))
+              .toList());
     }
     counts.remove(namespace, Map.of());
   }
@@ -104,60 +113,14 @@ public final class MissingValues {
     Optional.ofNullable(rows.remove(from)).ifPresent(it -> rows.put(to, it));
   }
 
-  /**
-   * Marks the path of a missing value that has its column's type, such as NaN. These count
-   * separately, because a new type for the column does not help.
-   */
-  public static String ofRightType(String path) {
-    return Cause.RIGHT_TYPE.keyOf(path);
-  }
-
-  /** Marks the path of values that were only counted, unless it has a mark. */
-  public static String ofUnknownType(String path) {
-    return causeOf(path) == Cause.OTHER_TYPE ? Cause.UNKNOWN_TYPE.keyOf(path) : path;
-  }
-
-  /** Marks the path of a value that a search index lacks, because that has another remedy. */
-  public static String ofIndex(String path) {
-    return Cause.MAPPING.keyOf(path);
-  }
-
-  /** As {@link #ofIndex}, for a field whose definition a rebuild does not change by itself. */
-  public static String ofKeptIndexField(String path) {
-    return Cause.KEPT_MAPPING.keyOf(unmarked(path));
-  }
-
-  /** As {@link #ofIndex}, for a field that the index cannot map at all. */
-  public static String ofUnmappedIndexField(String path) {
-    return Cause.UNMAPPED.keyOf(unmarked(path));
-  }
-
-  public static boolean isOfIndex(String path) {
-    return causeOf(path).isOfIndex();
-  }
-
-  public static boolean isOfUnmappedIndexField(String path) {
-    return causeOf(path) == Cause.UNMAPPED;
-  }
-
-  private static Cause causeOf(String path) {
-    return MissingField.decode(path).cause();
-  }
-
-  private static String unmarked(String path) {
-    return MissingField.decode(path).path();
-  }
-
-  /**
-   * Returns one sum for each field, without the marks of {@link #ofRightType} and {@link #ofIndex}.
-   */
-  public static Map<String, Long> byField(Map<String, Long> counts) {
+  /** Returns one sum for each field's path, whatever the causes. */
+  public static Map<String, Long> byField(Map<MissingField, Long> counts) {
     Map<String, Long> sums = new TreeMap<>();
-    counts.forEach((path, count) -> sums.merge(unmarked(path), count, Long::sum));
+    counts.forEach((field, count) -> sums.merge(field.path(), count, Long::sum));
     return sums;
   }
 
-  public synchronized void addAll(Namespace namespace, Map<String, Long> byField) {
+  public synchronized void addAll(Namespace namespace, Map<MissingField, Long> byField) {
     byField.forEach((field, count) -> add(namespace, field, count));
   }
 
@@ -165,39 +128,40 @@ public final class MissingValues {
    * Raises the count of each field to what another count has found. Both can include the same
    * values, so their sum would be too high.
    */
-  public synchronized void raiseTo(Namespace namespace, Map<String, Long> other) {
-    Map<String, Long> own = of(namespace);
+  public synchronized void raiseTo(Namespace namespace, Map<MissingField, Long> other) {
+    Map<MissingField, Long> own = of(namespace);
     Map<String, Long> covered = byField(own);
     other.forEach((field, count) -> {
-      String name = shown(field);
+      String name = shown(field.path());
       long known = Math.min(count, covered.getOrDefault(name, 0L));
       covered.merge(name, -known, Long::sum);
       // The own count knows why the values are missing.
       add(
           namespace,
-          own.keySet().stream().filter(it -> unmarked(it).equals(name)).findFirst().orElse(field),
+          own.keySet().stream().filter(it -> it.path().equals(name)).findFirst().orElse(field),
           count - known);
     });
   }
 
   /** Call it when all rows of a collection are removed or written again. */
   public synchronized void forget(Namespace namespace) {
-    fields -= counts.getOrDefault(namespace, Map.of()).size();
+    fields -= counts.getOrDefault(namespace, Collections.emptyNavigableMap()).size();
     counts.remove(namespace);
     rowCount -= rows.getOrDefault(namespace, Map.of()).size();
     rows.remove(namespace);
   }
 
   /** Returns a sorted copy, without the collections that lack nothing. */
-  public synchronized Map<Namespace, Map<String, Long>> counts() {
-    Map<Namespace, Map<String, Long>> copy = new TreeMap<>();
+  public synchronized Map<Namespace, Map<MissingField, Long>> counts() {
+    Map<Namespace, Map<MissingField, Long>> copy = new TreeMap<>();
     counts.keySet().forEach(namespace -> copy.put(namespace, of(namespace)));
     return Collections.unmodifiableMap(copy);
   }
 
   /** Returns a sorted copy of one collection's counts. */
-  public synchronized Map<String, Long> of(Namespace namespace) {
-    return Collections.unmodifiableMap(new TreeMap<>(counts.getOrDefault(namespace, Map.of())));
+  public synchronized Map<MissingField, Long> of(Namespace namespace) {
+    return Collections.unmodifiableMap(
+        new TreeMap<>(counts.getOrDefault(namespace, Collections.emptyNavigableMap())));
   }
 
   /**
@@ -208,7 +172,7 @@ public final class MissingValues {
     if (field.equals(FieldRules.ID_AS_TEXT)) {
       return FieldRules.ID;
     }
-    return FieldRules.steps(unmarked(field)).stream()
+    return FieldRules.steps(field).stream()
         .map(it ->
             it.length() > LONGEST_NAME || DATA.matcher(it).matches()
                 ? UNNAMED

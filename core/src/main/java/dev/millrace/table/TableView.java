@@ -4,6 +4,7 @@ import dev.millrace.json.BsonJson;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import java.time.Duration;
@@ -75,29 +76,29 @@ public interface TableView extends AutoCloseable {
   }
 
   /**
-   * Returns the path of each value of this document that its column cannot hold; in a child table,
+   * Returns the field of each value of this document that its column cannot hold; in a child table,
    * once for each element. Millrace wrote such a row correctly, but queries of the column miss the
    * value. Called for every compared document, after the call of {@link #rows} for its page.
    *
    * @throws dev.millrace.json.MalformedBsonException for bytes that are not BSON
    */
-  default List<String> missingValues(Namespace namespace, RawValue document) {
+  default List<MissingField> missingValues(Namespace namespace, RawValue document) {
     return List.of();
   }
 
   /**
-   * Counts the {@link #missingValues} of all rows by field path, without the source. It may read
-   * the whole table.
+   * Counts the {@link #missingValues} of all rows by field, without the source. It may read the
+   * whole table.
    *
    * @return empty if the target cannot count them
    */
-  default Optional<Map<String, Long>> countMissingValues(Namespace namespace) {
+  default Optional<Map<MissingField, Long>> countMissingValues(Namespace namespace) {
     return Optional.empty();
   }
 
   /** The same for several collections, without those that the target cannot count. */
-  default Map<Namespace, Map<String, Long>> countMissingValues(Set<Namespace> collections) {
-    Map<Namespace, Map<String, Long>> counts = new HashMap<>();
+  default Map<Namespace, Map<MissingField, Long>> countMissingValues(Set<Namespace> collections) {
+    Map<Namespace, Map<MissingField, Long>> counts = new HashMap<>();
     collections.forEach(name -> countMissingValues(name).ifPresent(it -> counts.put(name, it)));
     return counts;
   }
@@ -106,7 +107,7 @@ public interface TableView extends AutoCloseable {
    * As {@link #countMissingValues(Set)}, but cheap enough for each start. It leaves out the large
    * tables that it would have to read whole; by default, all.
    */
-  default Map<Namespace, Map<String, Long>> countMissingValuesQuickly(
+  default Map<Namespace, Map<MissingField, Long>> countMissingValuesQuickly(
       Predicate<Namespace> collections) {
     return Map.of();
   }

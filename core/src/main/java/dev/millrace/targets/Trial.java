@@ -79,7 +79,7 @@ public record Trial(String pipeline, Optional<Stored> stored, List<Change.Read> 
                         "MR-CHECK-WRITE",
                         "documents of {collection} cannot be written: {}",
                         name,
-                        Phrase.about(name, reason))
+                        Phrase.about(name, reason.toString()))
                     .finding(Finding.Level.FAULT)));
   }
 }

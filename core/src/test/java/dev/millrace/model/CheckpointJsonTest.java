@@ -41,7 +41,7 @@ class CheckpointJsonTest {
     return switch (random.nextInt(8)) {
       case 0 -> CollectionCopy.left(generation);
       case 1 -> pending;
-      case 2 -> pending.withStatus(CollectionCopy.Status.DONE, text());
+      case 2 -> pending.withStatus(CollectionCopy.Status.DONE, Reason.decode(text()));
       default -> pending.done();
     };
   }

@@ -1,5 +1,6 @@
 package dev.millrace.model;
 
+import static java.util.regex.Matcher.quoteReplacement;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,6 +13,8 @@ import java.util.function.Consumer;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checkpoints as the released version, 53cccbb, wrote them. */
 class StoredStateTest {
@@ -33,6 +36,26 @@ class StoredStateTest {
         .hasEntrySatisfying(name("view"), has(Status.NOT_COPYABLE))
         .hasEntrySatisfying(name("left"), has(Status.LEFT));
     assertThat(checkpoint.toJson()).isEqualTo(released());
+  }
+
+  /** Release 1.3.0 stores one status for all blocked snapshots, and these tags. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          the MongoDB user may not read this collection | UNREADABLE
+          MR-FILTER-HELD: the changed filter would DELETE every row | FILTER_HELD
+          MR-PRIVATE-HELD: a field would be shown | PRIVATE_HELD
+          it is replaced, for example by $out | REPLACED
+          """)
+  void theReasonGivesABlockedSnapshotItsStatus(String reason, Status status) throws IOException {
+    String stored = released().replaceFirst("may not be read[^\"]*", quoteReplacement(reason));
+
+    Checkpoint checkpoint = Checkpoint.ofJson(stored);
+
+    assertThat(checkpoint.copy().collections()).hasEntrySatisfying(name("unreadable"), has(status));
+    assertThat(checkpoint.toJson()).isEqualTo(stored).contains(reason);
   }
 
   private static Namespace name(String collection) {

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.engine.CopyRequest;
 import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.sim.Chaos.SinkFault;
 import dev.millrace.sim.Scenario.Hold;
 import dev.millrace.sim.World.Shape;
@@ -512,7 +513,7 @@ class CollectionScenariosTest {
                       .anyMatch(it ->
                           it.namespace().equals(B)
                               && it.status() == Status.UNREADABLE
-                              && it.reason().equals("not allowed")));
+                              && it.reason().equals(Reason.other("not allowed"))));
           s.untilStored(s.put(A, 3));
           s.untilStored(s.put(B, 3));
           s.let(40);

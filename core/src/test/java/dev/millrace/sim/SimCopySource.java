@@ -2,6 +2,7 @@ package dev.millrace.sim;
 
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.model.internal.CollectionEnd;
 import dev.millrace.source.CopySource;
 import java.util.ArrayList;
@@ -83,7 +84,7 @@ final class SimCopySource implements CopySource {
       if (uuid != null) {
         found.put(namespace, new Entry.Copyable(uuid, !mongo.isCapped(uuid), -1, -1));
       } else if (namespace.equals(World.VIEW)) {
-        found.put(namespace, new Entry.NotCopyable("a view"));
+        found.put(namespace, new Entry.NotCopyable(Reason.other("a view")));
       }
     }
     Listing listing = new Listing(found, mongo.now());

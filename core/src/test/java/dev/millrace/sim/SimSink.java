@@ -5,6 +5,7 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.model.Term;
 import dev.millrace.sim.SimSinkServer.Request;
 import dev.millrace.sink.BufferingSink;
@@ -175,7 +176,7 @@ class SimSink implements Sink, SweepingSink {
   }
 
   @Override
-  public Map<Namespace, String> suspended() {
+  public Map<Namespace, Reason> suspended() {
     return world.mutant.tellsOfSuspended() ? server.suspended() : Map.of();
   }
 
@@ -343,7 +344,8 @@ class SimSink implements Sink, SweepingSink {
             swept.namespace(),
             request.through(),
             keys -> stale.stream().sorted().map(world.mongo.keys::canonical).forEach(keys));
-    if (verdict instanceof Verdict.Refused(String reason) && reason.contains("still has")) {
+    if (verdict instanceof Verdict.Refused(Reason reason)
+        && reason.toString().contains("still has")) {
       // A former leader may read rows that its successor has written. It cannot commit anyway.
       server.check(request.through().term());
       check();

@@ -9,6 +9,7 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
+import dev.millrace.model.Reason;
 import dev.millrace.model.Term;
 import dev.millrace.sink.internal.Bookmark;
 import java.util.ArrayList;
@@ -97,9 +98,9 @@ final class SimSinkServer {
     return Failure.fenced("the table was fenced by term " + fencedBy, fencedBy);
   }
 
-  Map<Namespace, String> suspended() {
-    Map<Namespace, String> reasons = new TreeMap<>();
-    suspended.keySet().forEach(name -> reasons.put(name, "its table rejects writes"));
+  Map<Namespace, Reason> suspended() {
+    Map<Namespace, Reason> reasons = new TreeMap<>();
+    suspended.keySet().forEach(name -> reasons.put(name, Reason.other("its table rejects writes")));
     return reasons;
   }
 

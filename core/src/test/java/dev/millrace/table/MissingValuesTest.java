@@ -2,6 +2,8 @@ package dev.millrace.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.model.MissingField;
+import dev.millrace.model.MissingField.Cause;
 import dev.millrace.model.Namespace;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -12,35 +14,42 @@ class MissingValuesTest {
 
   @Test
   void namesNoKeyThatLooksLikeData() {
-    assertThat(missing.add(ORDERS, "visits.ann@example\\.org.n", 1)).isTrue();
-    assertThat(missing.add(ORDERS, "visits.+49 30 1234.n", 2)).isFalse();
+    assertThat(missing.add(ORDERS, MissingField.of("visits.ann@example\\.org.n"), 1)).isTrue();
+    assertThat(missing.add(ORDERS, MissingField.of("visits.+49 30 1234.n"), 2)).isFalse();
 
-    assertThat(missing.of(ORDERS)).isEqualTo(Map.of("visits.*.n", 3L));
+    assertThat(missing.of(ORDERS)).isEqualTo(Map.of(MissingField.of("visits.*.n"), 3L));
     assertThat(ColumnAdvice.phrase(ORDERS, "visits.ann@example\\.org").toString())
         .contains("orders.FIELD`");
   }
 
   @Test
   void raisesACountWithoutCountingAValueTwiceOrForgettingItsCause() {
-    String total = MissingValues.ofRightType("total");
-    missing.addAll(ORDERS, Map.of(total, 2L, "zip", 5L));
+    MissingField total = Cause.RIGHT_TYPE.in("total");
+    missing.addAll(ORDERS, Map.of(total, 2L, MissingField.of("zip"), 5L));
 
-    missing.raiseTo(ORDERS, Map.of("total", 3L, "zip", 1L, "age", 4L));
+    missing.raiseTo(
+        ORDERS,
+        Map.of(
+            MissingField.of("total"), 3L, MissingField.of("zip"), 1L, MissingField.of("age"), 4L));
 
-    assertThat(missing.of(ORDERS)).isEqualTo(Map.of(total, 3L, "zip", 5L, "age", 4L));
+    assertThat(missing.of(ORDERS))
+        .isEqualTo(Map.of(total, 3L, MissingField.of("zip"), 5L, MissingField.of("age"), 4L));
   }
 
   @Test
   void limitsTheNamesAndLosesNoValue() {
     for (int i = 0; i < 10_000; i++) {
-      missing.add(new Namespace("shop", "c" + i / 100), "field" + i, 1);
+      missing.add(new Namespace("shop", "c" + i / 100), MissingField.of("field" + i), 1);
     }
 
-    assertThat(missing.of(new Namespace("shop", "c0"))).hasSize(21).containsEntry("*", 80L);
-    assertThat(missing.of(new Namespace("shop", "c99"))).isEqualTo(Map.of("*", 100L));
+    assertThat(missing.of(new Namespace("shop", "c0")))
+        .hasSize(21)
+        .containsEntry(MissingField.of("*"), 80L);
+    assertThat(missing.of(new Namespace("shop", "c99")))
+        .isEqualTo(Map.of(MissingField.of("*"), 100L));
     missing.counts().keySet().forEach(missing::forget);
-    missing.add(ORDERS, "zip", 1);
-    assertThat(missing.counts()).isEqualTo(Map.of(ORDERS, Map.of("zip", 1L)));
+    missing.add(ORDERS, MissingField.of("zip"), 1);
+    assertThat(missing.counts()).isEqualTo(Map.of(ORDERS, Map.of(MissingField.of("zip"), 1L)));
   }
 
   @Test

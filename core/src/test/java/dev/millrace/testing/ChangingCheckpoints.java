@@ -6,6 +6,7 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.KeyRange;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
+import dev.millrace.model.Reason;
 import dev.millrace.model.Term;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +72,8 @@ public final class ChangingCheckpoints {
     resize(count);
     return count == 0
         ? next()
-        : with(any(), copied().withStatus(CollectionCopy.Status.NOT_COPYABLE, "$why"));
+        : with(
+            any(), copied().withStatus(CollectionCopy.Status.NOT_COPYABLE, Reason.other("$why")));
   }
 
   private void resize(int count) {

@@ -7,6 +7,7 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.Generation;
 import dev.millrace.model.KeyRange;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -43,15 +44,17 @@ public final class CopyStates {
     Map<Namespace, CollectionCopy> collections = new TreeMap<>();
     collections.put(
         new Namespace("shop", "orders"),
-        new CollectionCopy(uuid, generation, Status.PENDING, true, "", ranges, 7, 1L << 40));
+        new CollectionCopy(
+            uuid, generation, Status.PENDING, true, Reason.NONE, ranges, 7, 1L << 40));
     collections.put(new Namespace("shop", "items"), CollectionCopy.empty(uuid, generation));
     collections.put(
         new Namespace("shop", "with.dots and \"quotes\" ü"),
         CollectionCopy.pending(null, Generation.NONE, false)
-            .withStatus(Status.UNREADABLE, "may not be read: 13 ü"));
+            .withStatus(Status.UNREADABLE, Reason.other("may not be read: 13 ü")));
     collections.put(
         new Namespace("archive", "orders"),
-        CollectionCopy.pending(null, generation, true).withStatus(Status.NOT_COPYABLE, "a view"));
+        CollectionCopy.pending(null, generation, true)
+            .withStatus(Status.NOT_COPYABLE, Reason.other("a view")));
     collections.put(new Namespace("archive", "items"), CollectionCopy.left(generation));
     return new CopyState(
         true,

@@ -3,6 +3,7 @@ package dev.millrace.testing;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.model.Term;
 import dev.millrace.owner.internal.FilledTable;
 import dev.millrace.owner.internal.OwnerStore;
@@ -92,7 +93,7 @@ record HookedSink(Hooks hooks, Sink inner) implements Sink, SweepingSink, Owning
   }
 
   @Override
-  public Map<Namespace, String> suspended() {
+  public Map<Namespace, Reason> suspended() {
     return inner.suspended();
   }
 

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.millrace.internal.Reason;
 import dev.millrace.model.Change;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Generation;
+import dev.millrace.model.Reason;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.internal.sweep.SweepingSink;
 import java.util.Optional;
@@ -59,9 +59,8 @@ public abstract class SecondOpinionContractTest extends SweepContractTest {
     assertHolds(ORDERS, doc(1, "b"), doc(2, "a"), doc(3, "a"));
     sink.close();
     Sink again = startedWith(documents);
-    assertThat(again.suspended().get(ORDERS)).contains("MR-SWEEP-REFUSED", "_id 2");
-    assertThat(Reason.decode(again.suspended().get(ORDERS)).root().kind())
-        .isEqualTo(Reason.Kind.SWEEP_REFUSED);
+    assertThat(again.suspended().get(ORDERS)).asString().contains("MR-SWEEP-REFUSED", "_id 2");
+    assertThat(again.suspended().get(ORDERS).root().kind()).isEqualTo(Reason.Kind.SWEEP_REFUSED);
 
     deliverCopy(again, COPYING, SnapshotMarkers.swept(ORDERS, snapshotOf(again, 1, 2)));
 

@@ -10,6 +10,7 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.Generation;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.internal.Bookmark;
 import java.util.Optional;
@@ -78,7 +79,7 @@ public abstract class SuspendedCollectionContractTest extends RejectionFixture {
     deliver(source.update(ORDERS, doc(1, "b")), source.insert(ITEMS, doc(2, "b")));
     assertThat(documents(ITEMS)).containsExactly("1 a", "2 b");
     assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
-    assertThat(sink.suspended().get(ORDERS)).contains(reason());
+    assertThat(sink.suspended().get(ORDERS)).asString().contains(reason());
     repairOrders();
     deliver(source.insert(ORDERS, doc(2, "b")), source.insert(ITEMS, doc(3, "c")));
     assertThat(documents(ORDERS)).containsExactly("1 a");
@@ -88,7 +89,7 @@ public abstract class SuspendedCollectionContractTest extends RejectionFixture {
   @Test
   void remembersSuspendedCollectionsAfterARestart() {
     deliver(source.update(ORDERS, doc(1, "b")));
-    String reason = sink.suspended().get(ORDERS);
+    Reason reason = sink.suspended().get(ORDERS);
     reopen();
     assertThat(sink.suspended()).containsEntry(ORDERS, reason);
     repairOrders();
@@ -167,7 +168,7 @@ public abstract class SuspendedCollectionContractTest extends RejectionFixture {
     String reason = takeNameOfSales();
     deliver(source.insert(SALES, doc(7, "a")), source.insert(ITEMS, doc(2, "b")));
     assertThat(sink.suspended()).containsOnlyKeys(SALES);
-    assertThat(sink.suspended().get(SALES)).contains(reason);
+    assertThat(sink.suspended().get(SALES)).asString().contains(reason);
     assertThat(documents(ITEMS)).hasSize(2);
     freeNameOfSales();
     Generation generation = next();

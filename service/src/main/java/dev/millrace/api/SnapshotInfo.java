@@ -1,7 +1,10 @@
 package dev.millrace.api;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import dev.millrace.model.CollectionCopy.Status;
+import dev.millrace.model.Reason;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /** The progress of a pipeline's snapshots. */
@@ -28,8 +31,25 @@ public record SnapshotInfo(
       boolean suspended,
       Optional<String> completeUpTo,
       Optional<Long> ageSeconds) {
+    /** The API has this one status for all blocked snapshots. Their reasons tell them apart. */
+    private static final String BLOCKED = "unreadable";
+
+    /** Returns the value of {@code status}. */
+    public static String word(Status status) {
+      return status.isBlocked() ? BLOCKED : status.name().toLowerCase(Locale.ROOT);
+    }
+
     public boolean hasPendingSnapshot() {
-      return status.equals("pending") || status.equals("unreadable");
+      return status.equals("pending") || hasBlockedSnapshot();
+    }
+
+    public boolean hasBlockedSnapshot() {
+      return status.equals(BLOCKED);
+    }
+
+    /** What blocks the snapshot, if {@link #hasBlockedSnapshot}. */
+    public Status blockedStatus() {
+      return Status.blockedBy(Reason.decode(reason));
     }
   }
 

@@ -2,6 +2,7 @@ package dev.millrace.health;
 
 import dev.millrace.health.RecordReader.Reading;
 import dev.millrace.model.Checkpoint;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.verify.RowId;
 import dev.millrace.verify.record.VerifyRecord;
@@ -72,7 +73,8 @@ final class KeptFindings {
    *
    * @param ofRun the missing values that would be forgotten with the present run
    */
-  void review(VerifyRecord adopted, Reading reading, Map<Namespace, Map<String, Long>> ofRun) {
+  void review(
+      VerifyRecord adopted, Reading reading, Map<Namespace, Map<MissingField, Long>> ofRun) {
     // Store new findings first, because the recheck also needs the source.
     save(adopted, reading, ofRun);
     Map<RowId, BsonValue> noted = adopted.notedRows();
@@ -87,7 +89,8 @@ final class KeptFindings {
     }
   }
 
-  private void save(VerifyRecord found, Reading reading, Map<Namespace, Map<String, Long>> ofRun) {
+  private void save(
+      VerifyRecord found, Reading reading, Map<Namespace, Map<MissingField, Long>> ofRun) {
     VerifyRecord next =
         reading
             .records()

@@ -3,6 +3,7 @@ package dev.millrace.health;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
 import dev.millrace.health.WatchedPipeline.Moment;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.verify.record.VerifyRecord;
 import java.time.Duration;
@@ -213,8 +214,8 @@ public final class RecordWatch {
   }
 
   /** The missing values of this run that no later start could count. */
-  private Map<Namespace, Map<String, Long>> uncounted(StoredRecords records) {
-    Map<Namespace, Map<String, Long>> counts = new HashMap<>(pipeline.missingValues());
+  private Map<Namespace, Map<MissingField, Long>> uncounted(StoredRecords records) {
+    Map<Namespace, Map<MissingField, Long>> counts = new HashMap<>(pipeline.missingValues());
     counts.keySet().removeIf(records::canCount);
     return counts;
   }

@@ -5,7 +5,9 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.model.CopyState;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,12 +27,12 @@ import java.util.TreeMap;
 public record StoredRecords(
     Optional<Checkpoint> checkpoint,
     OptionalLong deadLetters,
-    Map<Namespace, Map<String, Long>> missingValues,
+    Map<Namespace, Map<MissingField, Long>> missingValues,
     boolean isCountedBySink,
     Set<Namespace> suspended) {
 
-  private static final String SUSPENDED =
-      "Its table rejected changes before the stop. The next start shows why.";
+  private static final Reason SUSPENDED =
+      Reason.other("Its table rejected changes before the stop. The next start shows why.");
 
   /** Whether a later start can find out which values the collection's columns lack. */
   boolean canCount(Namespace collection) {

@@ -4,6 +4,7 @@ import dev.millrace.engine.CopyView;
 import dev.millrace.engine.LastRun;
 import dev.millrace.engine.Supervisor;
 import dev.millrace.model.Checkpoint;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.MissingValues;
 import java.util.Map;
@@ -77,7 +78,7 @@ public record TargetFacts(Supervisor pipeline, Optional<RecordWatch> watch) {
     pipeline.missingValues().forEach(all::addAll);
     Optional<StoredRecords> read = afterLastRun();
     if (!hasNoPosition() && (!pipeline.hasOpenRun() || read.isEmpty())) {
-      Map<Namespace, Map<String, Long>> counted =
+      Map<Namespace, Map<MissingField, Long>> counted =
           read.map(StoredRecords::missingValues).orElse(Map.of());
       pipeline
           .lastRun()

@@ -4,6 +4,7 @@ import dev.millrace.engine.LastRun;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
 import dev.millrace.model.Checkpoint;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.internal.oplog.OplogForecast;
 import java.util.Map;
@@ -34,7 +35,7 @@ interface WatchedPipeline {
   Moment now();
 
   /** The missing values that the newest run has counted, also if it has ended. */
-  Map<Namespace, Map<String, Long>> missingValues();
+  Map<Namespace, Map<MissingField, Long>> missingValues();
 
   /** Called after each reading. */
   void found(StoredRecords records, Moment began);
@@ -58,8 +59,8 @@ interface WatchedPipeline {
       }
 
       @Override
-      public Map<Namespace, Map<String, Long>> missingValues() {
-        Map<Namespace, Map<String, Long>> running = pipeline.missingValues();
+      public Map<Namespace, Map<MissingField, Long>> missingValues() {
+        Map<Namespace, Map<MissingField, Long>> running = pipeline.missingValues();
         // Ask afterwards, because a run that has just ended reports no values.
         return pipeline.hasOpenRun()
             ? running

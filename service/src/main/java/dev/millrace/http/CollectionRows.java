@@ -62,7 +62,7 @@ final class CollectionRows {
     }
 
     int severityRank() {
-      if (snapshot != null && (snapshot.suspended() || snapshot.status() == Status.UNREADABLE)) {
+      if (snapshot != null && (snapshot.suspended() || snapshot.status().isBlocked())) {
         return 0;
       }
       if (deadLetters > 0) {

@@ -96,7 +96,7 @@ final class CopyViews {
       CopyView.Collection collection, TableAge age, Disclosure shown) {
     return new SnapshotInfo.Collection(
         collection.namespace().toString(),
-        Views.word(collection.status()),
+        SnapshotInfo.Collection.word(collection.status()),
         shown.reason(collection),
         collection.copied(),
         Views.known(collection.estimated()),

@@ -4,10 +4,10 @@ import dev.millrace.codes.Code;
 import dev.millrace.codes.Codes;
 import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelineState;
-import dev.millrace.internal.Reason;
 import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Position;
+import dev.millrace.model.Reason;
 import io.javalin.http.Context;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -113,7 +113,7 @@ enum Disclosure {
   String reason(CopyView.Collection collection) {
     boolean isLeftOut = collection.status() == Status.NOT_COPYABLE && !collection.suspended();
     if (this == ALL || isLeftOut) {
-      return collection.reason();
+      return collection.reason().encoded();
     }
     String shown = reason(collection.reason());
     if (!shown.equals(NEEDS_TOKEN)) {
@@ -127,14 +127,13 @@ enum Disclosure {
   }
 
   /** Keeps the tags, by which commands group the collections. */
-  private String reason(String encoded) {
-    Reason reason = Reason.decode(encoded);
+  private String reason(Reason reason) {
     if (reason.is(Reason.Kind.SNAPSHOT_DUE)) {
-      return reason.kind().with(reason(reason.text())).encoded();
+      return reason.kind().with(reason(reason.root())).encoded();
     }
     // All other kinds have only Millrace's own words about tables and settings.
     boolean mayQuote = reason.is(Reason.Kind.OTHER) || reason.is(Reason.Kind.SWEEP_REFUSED);
-    return mayQuote ? error(encoded) : encoded;
+    return mayQuote ? error(reason.encoded()) : reason.encoded();
   }
 
   /** For {@link CopyView#waitingFor}, which has the reasons of collections in parentheses. */

@@ -13,6 +13,7 @@ import dev.millrace.internal.time.Activity;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
 import dev.millrace.source.internal.views.ViewState;
@@ -130,7 +131,7 @@ public interface PipelineHandle {
   }
 
   /** Counts the values that exist in MongoDB but not in their column, by collection and field. */
-  default Map<Namespace, Map<String, Long>> missingValues() {
+  default Map<Namespace, Map<MissingField, Long>> missingValues() {
     return Map.of();
   }
 

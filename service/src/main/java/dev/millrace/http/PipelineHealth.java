@@ -14,13 +14,12 @@ import dev.millrace.engine.CopyPlan;
 import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.health.FailedProbes.FailedProbe;
-import dev.millrace.internal.Blockage;
 import dev.millrace.internal.Outage;
-import dev.millrace.internal.Reason;
 import dev.millrace.internal.RequestedStop;
 import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.progress.Wording;
 import dev.millrace.source.internal.oplog.OplogForecast;
 import dev.millrace.verify.MissingValueReport;
@@ -237,14 +236,12 @@ final class PipelineHealth {
   private Optional<HealthInfo> blockedCollections() {
     List<CopyView.Collection> blocked =
         collections(it ->
-            it.suspended()
-                ? !Reason.decode(it.reason()).is(Reason.Kind.SNAPSHOT_DUE)
-                : it.status() == Status.UNREADABLE);
+            it.suspended() ? !it.reason().is(Reason.Kind.SNAPSHOT_DUE) : it.status().isBlocked());
     return blocked.stream().findFirst().map(it -> explained(it, andMore(blocked.size())));
   }
 
   private HealthInfo explained(CopyView.Collection blocked, String more) {
-    if (Blockage.of(blocked.reason()) == Blockage.PRIVATE) {
+    if (blocked.reason().is(Reason.Kind.PRIVATE_HELD)) {
       return new HealthInfo(
           NEEDS_YOU,
           "%s is held back, because it would show private values%s"
@@ -268,7 +265,7 @@ final class PipelineHealth {
     List<CopyView.Collection> leftOut =
         collections(it ->
             it.status() == Status.NOT_COPYABLE
-                && !Reason.decode(it.reason()).is(Reason.Kind.ABSENT)
+                && !it.reason().is(Reason.Kind.ABSENT)
                 && (named.contains(it.namespace().collection())
                     || named.contains(it.namespace().toString())));
     return leftOut.stream()

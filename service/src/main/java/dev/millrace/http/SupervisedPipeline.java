@@ -14,6 +14,7 @@ import dev.millrace.internal.RequestedStop;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
 import dev.millrace.source.internal.views.ViewState;
@@ -124,7 +125,7 @@ public final class SupervisedPipeline implements PipelineHandle {
   }
 
   @Override
-  public Map<Namespace, Map<String, Long>> missingValues() {
+  public Map<Namespace, Map<MissingField, Long>> missingValues() {
     MissingValues all = facts.missingValuesOfRun();
     for (AuditView.Collection each : audit().map(AuditView::collections).orElse(List.of())) {
       if (each.audit().isPresent() && state() instanceof PipelineState.Running) {

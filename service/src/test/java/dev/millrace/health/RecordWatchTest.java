@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
 import dev.millrace.model.Term;
@@ -40,10 +41,10 @@ class RecordWatchTest {
     int failures;
     boolean isDown;
     boolean refusesWrites;
-    Map<String, Long> missing = Map.of();
+    Map<MissingField, Long> missing = Map.of();
     VerifyRecord stored = VerifyRecord.NONE;
     Set<RowId> equal = Set.of();
-    Map<Namespace, Map<String, Long>> ofRun = Map.of();
+    Map<Namespace, Map<MissingField, Long>> ofRun = Map.of();
     Runnable duringRecheck = () -> {};
 
     @Override
@@ -94,7 +95,7 @@ class RecordWatchTest {
     }
 
     @Override
-    public Map<Namespace, Map<String, Long>> missingValues() {
+    public Map<Namespace, Map<MissingField, Long>> missingValues() {
       return ofRun;
     }
 
@@ -167,7 +168,7 @@ class RecordWatchTest {
 
   @Test
   void countsMissingValuesAgainAfterChangesButLetsAnIdleServerSleep() {
-    servers.missing = Map.of("total", 1L);
+    servers.missing = Map.of(MissingField.of("total"), 1L);
     assertThat(readsAfter(Duration.ZERO)).isTrue();
     assertThat(readsAfter(HOURS)).as("the count may have missed the last change").isTrue();
     assertThat(readsAfter(HOURS)).isFalse();
@@ -183,7 +184,12 @@ class RecordWatchTest {
   void storesTheMissingValuesOfATableThatCannotBeCountedForTheNextRun() {
     Namespace large = new Namespace("shop", "large");
     readsAfter(Duration.ZERO);
-    servers.ofRun = Map.of(ORDERS, Map.of("zip", 1L), large, Map.of("total", 2L));
+    servers.ofRun =
+        Map.of(
+            ORDERS,
+            Map.of(MissingField.of("zip"), 1L),
+            large,
+            Map.of(MissingField.of("total"), 2L));
     assertThat(readsAfter(Duration.ZERO)).isTrue();
     assertThat(readsAfter(Duration.ZERO)).isFalse();
     assertThat(servers.stored.collections()).containsOnlyKeys(large);
@@ -193,19 +199,20 @@ class RecordWatchTest {
     readsAfter(HOURS);
     assertThat(servers.stored).as("the documents were corrected").isEqualTo(VerifyRecord.NONE);
 
-    servers.ofRun = Map.of(large, Map.of("total", 3L));
+    servers.ofRun = Map.of(large, Map.of(MissingField.of("total"), 3L));
     readsAfter(HOURS);
     servers.ofRun = Map.of();
     runs++;
     readsAfter(HOURS);
     assertThat(watch.verified().collections())
         .hasEntrySatisfying(
-            large, it -> assertThat(it.missingValues()).isEqualTo(Map.of("total", 3L)));
+            large,
+            it -> assertThat(it.missingValues()).isEqualTo(Map.of(MissingField.of("total"), 3L)));
   }
 
   @Test
   void leavesAStoppedPipelineAloneUnlessItsPositionIsInDanger() {
-    servers.missing = Map.of("total", 1L);
+    servers.missing = Map.of(MissingField.of("total"), 1L);
     readsAfter(Duration.ZERO);
     state = new PipelineState.Ended();
     servers.isDown = true;

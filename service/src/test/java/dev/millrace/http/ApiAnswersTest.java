@@ -12,6 +12,7 @@ import dev.millrace.ha.ClusterView.Role;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
 import dev.millrace.settings.Secret;
@@ -88,7 +89,8 @@ class ApiAnswersTest {
     shop.copy = FakePipeline.someCopied();
     shop.audit = PageFixture.auditWithADifference();
     shop.letters.add(PageFixture.letter("1", "{}"));
-    shop.missingValues = Map.of(new Namespace("shop", "users"), Map.of("age", 1_234L));
+    shop.missingValues =
+        Map.of(new Namespace("shop", "users"), Map.of(MissingField.of("age"), 1_234L));
     shop.postponedChanges = List.of(Finding.warning("MR-TEST", "a view is in the way"));
     bare.state = new PipelineState.Starting(2, "the target is away");
     start(Patience.LIMIT);

@@ -10,12 +10,12 @@ import dev.millrace.deadletters.DeadLetter;
 import dev.millrace.deadletters.DeadLetterId;
 import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelineState;
-import dev.millrace.internal.Reason;
 import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
+import dev.millrace.model.Reason;
 import dev.millrace.model.Term;
 import dev.millrace.settings.Secret;
 import dev.millrace.testing.GuardsData;
@@ -177,8 +177,8 @@ class DisclosureTest {
   private static CopyView.Collection blocked(String name, Reason reason) {
     return new CopyView.Collection(
         new Namespace("shop", name),
-        Status.UNREADABLE,
-        reason.encoded(),
+        Status.blockedBy(reason),
+        reason,
         0,
         1,
         0,
@@ -245,6 +245,15 @@ class DisclosureTest {
     start(false);
     assertThat(get("/api/pipelines", "").body())
         .contains("MR-POSTGRES-LOGIN: no password", "MR-TABLE-FOREIGN: b owns it");
+  }
+
+  @Test
+  void aHeldSnapshotHasTheStatusUnreadableAndTheTagOfItsReason() throws Exception {
+    shop.copy = PageFixture.snapshots(blocked("users", Reason.Kind.FILTER_HELD.with("no match")));
+    start(false);
+
+    assertThat(get(SHOP + "collections", "").body())
+        .contains("\"status\":\"unreadable\",\"reason\":\"MR-FILTER-HELD: no match\"");
   }
 
   @Test

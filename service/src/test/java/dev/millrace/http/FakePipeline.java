@@ -17,6 +17,7 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
+import dev.millrace.model.Reason;
 import dev.millrace.model.Term;
 import dev.millrace.settings.Secret;
 import dev.millrace.source.FullDocument;
@@ -93,7 +94,7 @@ public final class FakePipeline implements PipelineHandle {
         new CopyView.Collection(
             new Namespace("shop", "users"),
             Status.DONE,
-            "a trigger fails",
+            Reason.other("a trigger fails"),
             1,
             2,
             3,
@@ -111,7 +112,7 @@ public final class FakePipeline implements PipelineHandle {
     return new CopyView.Collection(
         new Namespace("shop", name),
         status,
-        reason,
+        Reason.decode(reason),
         copied,
         of,
         complete,

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.millrace.engine.CopyRequest;
 import dev.millrace.model.CollectionCopy.Status;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +37,10 @@ abstract class PageDetailCases extends PageFixture {
 
   @Test
   void namesTheValuesThatColumnsLack() {
-    shop.missingValues = Map.of(new Namespace("shop", "orders"), Map.of("zip", 50L, EVIL, 1L));
+    shop.missingValues =
+        Map.of(
+            new Namespace("shop", "orders"),
+            Map.of(MissingField.of("zip"), 50L, MissingField.of(EVIL), 1L));
     browser.open(listener.url());
     sees("2 notices");
     browser.click("2 notices Columns lack 51 values");
@@ -51,7 +55,7 @@ abstract class PageDetailCases extends PageFixture {
     shop.missingValues =
         Map.of(
             new Namespace("shop", "users"),
-            fields.stream().collect(Collectors.toMap(it -> it, any -> 10L)));
+            fields.stream().collect(Collectors.toMap(MissingField::of, any -> 10L)));
     browser.open(listener.url());
     sees("7 notices");
     assertThat(browser.run("document.querySelector('.body').innerText").asString())

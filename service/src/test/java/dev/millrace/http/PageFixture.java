@@ -14,6 +14,7 @@ import dev.millrace.model.CommitPoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.settings.Secret;
 import dev.millrace.source.internal.views.ViewState;
 import dev.millrace.table.DocumentKey;
@@ -245,7 +246,7 @@ abstract class PageFixture {
           new CopyView.Collection(
               new Namespace("shop", i == 7 ? EVIL : "tenant_" + i),
               i == 3 ? Status.PENDING : Status.DONE,
-              "",
+              Reason.NONE,
               i == 3 ? 400 : 1_000,
               1_000,
               0,
@@ -265,7 +266,17 @@ abstract class PageFixture {
 
   static CopyView.Collection snapshot(String name, Status status, long copied, long estimated) {
     return new CopyView.Collection(
-        new Namespace("shop", name), status, "", copied, estimated, 0, 1, 0, false, false, false);
+        new Namespace("shop", name),
+        status,
+        Reason.NONE,
+        copied,
+        estimated,
+        0,
+        1,
+        0,
+        false,
+        false,
+        false);
   }
 
   static ViewState viewWithoutIndex() {

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.millrace.api.VerificationInfo;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.model.Failure;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -123,7 +124,15 @@ abstract class PageLayoutCases extends PageFixture {
     other.recorder().became(other.state);
     shop.views = List.of(viewWithoutIndex());
     shop.missingValues =
-        Map.of(new Namespace("shop", "orders"), Map.of("z".repeat(200), 5L, "a", 6L, "b", 7L));
+        Map.of(
+            new Namespace("shop", "orders"),
+            Map.of(
+                MissingField.of("z".repeat(200)),
+                5L,
+                MissingField.of("a"),
+                6L,
+                MissingField.of("b"),
+                7L));
     verifications.result =
         new VerificationInfo(
             "done",

@@ -8,6 +8,7 @@ import dev.millrace.engine.PipelineState;
 import dev.millrace.internal.time.Activity;
 import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.Failure;
+import dev.millrace.model.Reason;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -148,7 +149,7 @@ abstract class PageStateCases extends PageFixture {
     shop.copy =
         snapshots(
             new CopyView.Collection(
-                users.namespace(), Status.PENDING, "", 1, 9, 0, 1, 0, true, false, false));
+                users.namespace(), Status.PENDING, Reason.NONE, 1, 9, 0, 1, 0, true, false, false));
     await().untilAsserted(() -> assertThat(firstLine()).contains("snapshot paused", "lag"));
     shop.copy = snapshots(users);
     await().untilAsserted(() -> assertThat(firstLine()).contains("running", "lag"));

@@ -7,13 +7,14 @@ import dev.millrace.config.LoginFiles.Server;
 import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.health.FailedProbes.FailedProbe;
-import dev.millrace.internal.Reason;
 import dev.millrace.internal.time.Activity;
 import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.verify.audit.AuditView;
 import java.time.Duration;
 import java.time.Instant;
@@ -45,7 +46,7 @@ class PipelineHealthTest {
       Status status, String reason, boolean isPaused, boolean isSuspended) {
     return PageFixture.snapshots(
         new CopyView.Collection(
-            ORDERS, status, reason, 0, 500, 0, 1, 0, isPaused, isSuspended, false));
+            ORDERS, status, Reason.decode(reason), 0, 500, 0, 1, 0, isPaused, isSuspended, false));
   }
 
   @Test
@@ -62,7 +63,7 @@ class PipelineHealthTest {
     assertThat(verdict()).startsWith("behind: the snapshot of shop.orders is not complete");
     pipeline.copy = orders(Status.PENDING, "", true, false);
     assertThat(verdict()).startsWith("behind").contains("paused", "`millrace resume`");
-    pipeline.missingValues = Map.of(ORDERS, Map.of("zip", 2L));
+    pipeline.missingValues = Map.of(ORDERS, Map.of(MissingField.of("zip"), 2L));
     assertThat(verdict()).startsWith("needs_you: queries miss 2 values, in field zip");
     pipeline.letters.add(PageFixture.letter("1", "{}"));
     assertThat(verdict()).startsWith("needs_you: the target has rejected 1 document");
@@ -79,7 +80,7 @@ class PipelineHealthTest {
     pipeline.copy =
         PageFixture.snapshots(
             new CopyView.Collection(
-                ORDERS, Status.PENDING, "", 0, 500, 0, 1, 0, false, false, true));
+                ORDERS, Status.PENDING, Reason.NONE, 0, 500, 0, 1, 0, false, false, true));
 
     assertThat(verdict())
         .startsWith("needs_you: the target lacks documents of shop.orders")

@@ -15,6 +15,7 @@ import dev.millrace.internal.RequestedStop;
 import dev.millrace.internal.time.Activity;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.source.internal.views.ViewState;
@@ -40,7 +41,7 @@ final class ShownPipeline implements PipelineHandle {
   volatile Optional<Failure> silence = Optional.empty();
   volatile CopyView copy = CopyView.NONE;
   volatile Optional<AuditView> audit = Optional.empty();
-  volatile Map<Namespace, Map<String, Long>> missingValues = Map.of();
+  volatile Map<Namespace, Map<MissingField, Long>> missingValues = Map.of();
   volatile List<Finding> postponedChanges = List.of();
   volatile List<ViewState> views = List.of();
   final List<CopyRequest> asked = new CopyOnWriteArrayList<>();
@@ -158,7 +159,7 @@ final class ShownPipeline implements PipelineHandle {
   }
 
   @Override
-  public Map<Namespace, Map<String, Long>> missingValues() {
+  public Map<Namespace, Map<MissingField, Long>> missingValues() {
     return missingValues;
   }
 

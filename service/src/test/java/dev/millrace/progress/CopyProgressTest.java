@@ -7,6 +7,7 @@ import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -20,7 +21,17 @@ class CopyProgressTest {
 
   private static CopyView.Collection one(String name, Status status, long copied, boolean paused) {
     return new CopyView.Collection(
-        new Namespace("shop", name), status, "", copied, 3_000_000, 3, 8, 1, paused, false, false);
+        new Namespace("shop", name),
+        status,
+        Reason.NONE,
+        copied,
+        3_000_000,
+        3,
+        8,
+        1,
+        paused,
+        false,
+        false);
   }
 
   private static Map<String, CopyView> views(CopyView.Collection... collections) {

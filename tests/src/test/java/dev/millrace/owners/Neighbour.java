@@ -174,7 +174,7 @@ final class Neighbour implements AutoCloseable {
             () ->
                 supervisor.copy().collections().stream()
                     .filter(it -> it.suspended() && it.namespace().collection().equals(collection))
-                    .map(CopyView.Collection::reason)
+                    .map(it -> it.reason().toString())
                     .findAny()
                     .orElse(""),
             it -> !it.isEmpty());

@@ -7,7 +7,6 @@ import com.mongodb.client.model.CreateCollectionOptions;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.TimeSeriesOptions;
 import dev.millrace.cli.Ran;
-import dev.millrace.internal.Blockage;
 import dev.millrace.lab.Lab;
 import dev.millrace.model.Namespace;
 import dev.millrace.testing.LoggedWarnings;
@@ -234,7 +233,8 @@ class SqliteOwnersTest extends SqlOwnerCases {
     ofProduction("shop", "").start().awaitConsistent().close();
     Neighbour held = ofProduction("shop", ", filter: {n: 9}, projection: {a: 0}").start();
     await().until(() -> held.snapshots().collections().toString().contains("MR-FILTER-HELD"));
-    assertThat(held.snapshots().waitingFor()).startsWith(Blockage.HELD.heading());
+    assertThat(held.snapshots().waitingFor())
+        .startsWith("collections whose changed filter matches no document");
     assertThat(held.keys("jobs")).hasSize(3);
     insert(production, "jobs", 9, 10);
     held.awaitRows("jobs", 1).awaitConsistent().close();

@@ -16,7 +16,6 @@ import dev.millrace.config.PipelineConfig;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
 import dev.millrace.lab.MongoServers;
-import dev.millrace.model.CollectionCopy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -156,8 +155,8 @@ final class Shop {
     return pipeline.state() instanceof PipelineState.Stopped stopped
         ? Optional.of(stopped.detail())
         : pipeline.copy().collections().stream()
-            .filter(it -> it.suspended() || it.status() == CollectionCopy.Status.UNREADABLE)
-            .map(it -> it.reason())
+            .filter(it -> it.suspended() || it.status().isBlocked())
+            .map(it -> it.reason().toString())
             .findFirst();
   }
 

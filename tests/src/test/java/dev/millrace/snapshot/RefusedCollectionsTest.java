@@ -96,7 +96,7 @@ class RefusedCollectionsTest extends Scenario {
     assertThat(isAs(view, "series", Status.NOT_COPYABLE)).isTrue();
     assertThat(view.collections())
         .filteredOn(it -> it.status() == Status.NOT_COPYABLE)
-        .allSatisfy(it -> assertThat(it.reason()).isNotEmpty());
+        .allSatisfy(it -> assertThat(it.reason()).asString().isNotEmpty());
     assertThat(view.waitingFor()).isEmpty();
     pipe.following("a").judge();
   }

@@ -265,7 +265,8 @@ abstract class ViewScenario {
     until(
         reason,
         () ->
-            supervisor.copy().collections().stream().anyMatch(it -> it.reason().contains(reason)));
+            supervisor.copy().collections().stream()
+                .anyMatch(it -> it.reason().toString().contains(reason)));
   }
 
   void startAndAwaitSnapshots() {

@@ -3,6 +3,7 @@ package dev.millrace.verify;
 import dev.millrace.model.Failure;
 import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Entry;
 import dev.millrace.source.CopySource.Listing;
@@ -59,7 +60,7 @@ public record CollectionChoice(List<Name> names) {
     String notReplicated = "the pipeline does not replicate %s".formatted(name.text());
     for (Namespace meaning : name.meanings()) {
       if (listing.hasWithoutStream(meaning)
-          && listing.collections().get(meaning) instanceof Entry.NotCopyable(String reason)) {
+          && listing.collections().get(meaning) instanceof Entry.NotCopyable(Reason reason)) {
         return "%s (%s)".formatted(notReplicated, reason);
       }
     }

@@ -2,6 +2,7 @@ package dev.millrace.verify;
 
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.MalformedBsonException;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.source.internal.views.Leeway;
@@ -64,7 +65,7 @@ final class DocumentComparer {
   }
 
   /** As {@link TableView#missingValues}; none for invalid BSON. */
-  List<String> missingValues(Namespace namespace, RawValue document) {
+  List<MissingField> missingValues(Namespace namespace, RawValue document) {
     try {
       return tables.missingValues(namespace, document);
     } catch (MalformedBsonException e) {

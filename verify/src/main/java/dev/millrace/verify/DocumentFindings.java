@@ -1,5 +1,6 @@
 package dev.millrace.verify;
 
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +17,7 @@ public record DocumentFindings(
     List<DocumentFinding> documents,
     int collections,
     long time,
-    Map<Namespace, Map<String, Long>> missingValues) {
+    Map<Namespace, Map<MissingField, Long>> missingValues) {
 
   public long count(DocumentState state) {
     return documents.stream().filter(it -> it.state() == state).count();

@@ -1,5 +1,6 @@
 package dev.millrace.verify;
 
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -29,7 +30,7 @@ public record Findings(
     long deadLetters,
     boolean complete,
     long time,
-    Map<Namespace, Map<String, Long>> missingValues) {
+    Map<Namespace, Map<MissingField, Long>> missingValues) {
   public Findings {
     differing = Collections.unmodifiableMap(new LinkedHashMap<>(differing));
   }

@@ -1,8 +1,9 @@
 package dev.millrace.verify;
 
-import dev.millrace.internal.MissingField.Cause;
 import dev.millrace.internal.log.Phrase;
 import dev.millrace.internal.log.Remark;
+import dev.millrace.model.MissingField;
+import dev.millrace.model.MissingField.Cause;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.ColumnAdvice;
 import dev.millrace.table.MissingValues;
@@ -16,7 +17,7 @@ import java.util.stream.Stream;
  *
  * @param counts as {@link dev.millrace.table.MissingValues#counts} returns them
  */
-public record MissingValueReport(Map<Namespace, Map<String, Long>> counts) {
+public record MissingValueReport(Map<Namespace, Map<MissingField, Long>> counts) {
   /** One field, as the API and {@code verify --json} show it. */
   public record Entry(String collection, String field, long count, String message) {}
 
@@ -34,32 +35,32 @@ public record MissingValueReport(Map<Namespace, Map<String, Long>> counts) {
 
   private Stream<Field> fields() {
     List<Field> all = new ArrayList<>();
-    counts.forEach((name, byKey) ->
-        MissingValues.byField(byKey)
+    counts.forEach((name, byCause) ->
+        MissingValues.byField(byCause)
             .forEach(
-                (path, count) -> all.add(new Field(name, path, firstCause(path, byKey), count))));
+                (path, count) -> all.add(new Field(name, path, firstCause(path, byCause), count))));
     return all.stream();
   }
 
-  private static Cause firstCause(String path, Map<String, Long> byKey) {
+  private static Cause firstCause(String path, Map<MissingField, Long> byCause) {
     return Stream.of(Cause.values())
-        .filter(it -> byKey.containsKey(it.keyOf(path)))
+        .filter(it -> byCause.containsKey(it.in(path)))
         .findFirst()
         .orElseThrow();
   }
 
   private record Field(Namespace collection, String path, Cause cause, long count) {
     Remark remark() {
-      String key = cause.keyOf(path);
+
       return new Remark(
           Phrase.of(
               cause.isOfIndex()
                   ? "{collection}: searches in field {field} miss {} that the mapping cannot hold exactly"
                   : "{collection}: the column of field {field} lacks {}, stored there as NULL or as text",
               collection,
-              MissingValues.inSentence(key),
+              MissingValues.inSentence(path),
               Phrase.counted(count, "value")),
-          ColumnAdvice.phrase(collection, key));
+          ColumnAdvice.phrase(collection, cause.in(path)));
     }
   }
 }

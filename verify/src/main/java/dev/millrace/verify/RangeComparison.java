@@ -7,6 +7,7 @@ import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.source.CopySource;
@@ -75,7 +76,7 @@ public final class RangeComparison implements AutoCloseable {
       long unreadable,
       Map<RowId, BsonValue> suspects,
       Optional<Place> next,
-      Map<String, Long> missingValues,
+      Map<MissingField, Long> missingValues,
       List<String> lackingValues) {}
 
   /**

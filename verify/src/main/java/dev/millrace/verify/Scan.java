@@ -1,6 +1,7 @@
 package dev.millrace.verify;
 
 import dev.millrace.model.ExactBson;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.source.CopySource.Outcome;
@@ -93,7 +94,7 @@ final class Scan {
           pair(key);
         });
     for (Row row : rows) {
-      List<String> fields = documents.missingValues(namespace, row.document());
+      List<MissingField> fields = documents.missingValues(namespace, row.document());
       fields.forEach(field -> missing.add(namespace, field, 1));
       if (!fields.isEmpty() && lacking.size() < MAX_LACKING) {
         lacking.add(tables.key(row.id()));
@@ -159,7 +160,7 @@ final class Scan {
   }
 
   /** The values of the compared documents that their columns cannot hold, by field. */
-  Map<String, Long> missingValues() {
+  Map<MissingField, Long> missingValues() {
     return missing.of(namespace);
   }
 

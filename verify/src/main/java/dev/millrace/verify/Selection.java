@@ -1,10 +1,10 @@
 package dev.millrace.verify;
 
-import dev.millrace.internal.Reason;
 import dev.millrace.internal.advice.SkippedViews;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.owner.internal.OwnedTables;
 import dev.millrace.owner.internal.OwnerMessages;
 import dev.millrace.owner.internal.Owners;
@@ -77,10 +77,10 @@ record Selection(
             } else {
               followed.put(namespace, copyable);
             }
-          } else if (entry instanceof Entry.NotCopyable(String reason)
-              && Reason.decode(reason).is(Reason.Kind.VIEW)) {
+          } else if (entry instanceof Entry.NotCopyable(Reason reason)
+              && reason.is(Reason.Kind.VIEW)) {
             views.add(namespace);
-          } else if (entry instanceof Entry.NotCopyable(String reason)) {
+          } else if (entry instanceof Entry.NotCopyable(Reason reason)) {
             progress.say("not replicated: %s (%s)".formatted(namespace, reason));
           }
         });

@@ -1,6 +1,7 @@
 package dev.millrace.writer;
 
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.writer.batch.StoredSuspensions;
 import dev.millrace.writer.storage.Records;
 import java.util.Map;
@@ -80,8 +81,8 @@ final class RecordedSuspensions extends StoredSuspensions<Records, RuntimeExcept
 
   /** Returns why each collection is suspended, except if its snapshot has already begun. */
   @Override
-  public Map<Namespace, String> reasons() {
-    Map<Namespace, String> reasons = super.reasons();
+  public Map<Namespace, Reason> reasons() {
+    Map<Namespace, Reason> reasons = super.reasons();
     reasons.keySet().removeAll(inSnapshot);
     return reasons;
   }

@@ -8,6 +8,7 @@ import dev.millrace.json.JsonBuffer;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.owner.internal.FilledTable;
@@ -204,7 +205,7 @@ final class StorageSink extends TableWriter implements TimedSink {
 
   /** The numbers of values that did not fit their columns, by collection and field. */
   @Override
-  public Map<Namespace, Map<String, Long>> missingValues() {
+  public Map<Namespace, Map<MissingField, Long>> missingValues() {
     return tables.missingValues().byField();
   }
 

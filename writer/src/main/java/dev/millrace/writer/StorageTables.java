@@ -10,6 +10,7 @@ import dev.millrace.model.CommitPoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.owner.internal.OwnerStore;
 import dev.millrace.owner.internal.Owners;
 import dev.millrace.owner.internal.TableGuard;
@@ -77,7 +78,7 @@ final class StorageTables implements Tables<RuntimeException> {
    * The collections whose snapshot has ended in this batch, but for which {@link SweepCheck} has
    * refused to remove the rows that the snapshot did not find. The value is the reason.
    */
-  private final Map<Namespace, String> refusedSweeps = new LinkedHashMap<>();
+  private final Map<Namespace, Reason> refusedSweeps = new LinkedHashMap<>();
 
   StorageTables(
       StorageCalls calls,
@@ -301,7 +302,7 @@ final class StorageTables implements Tables<RuntimeException> {
         case Verdict.All all -> rows.remove(name, table, stale);
         case Verdict.NothingStale nothing -> {}
         case Verdict.Only(Set<String> keys) -> rows.remove(name, table, keys, step.version());
-        case Verdict.Refused(String reason) -> {
+        case Verdict.Refused(Reason reason) -> {
           refusedSweeps.put(name, reason);
           return;
         }
@@ -346,7 +347,7 @@ final class StorageTables implements Tables<RuntimeException> {
       throw error;
     }
     Failure failure = ((MillraceException) error).failure();
-    String reason = failure.code() + ": " + failure.message();
+    Reason reason = Reason.ofError(failure.code(), failure.message());
     catalog.close(name);
     if (calls.storage().leavesRowsIntact(failure)) {
       // Like suspend(), leaveOut() suspends the collection. It also records the stream position,
@@ -361,7 +362,7 @@ final class StorageTables implements Tables<RuntimeException> {
             calls.errorCode("SUSPENDED"),
             "the table of collection {collection} rejects writes: {}",
             name,
-            Phrase.about(name, reason))
+            Phrase.about(name, reason.toString()))
         .advice(
             "The other collections continue. Millrace tries again by itself and then brings it up to date")
         .log(StorageTables.class);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatException;
 
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.CommitPoint;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
 import dev.millrace.table.Row;
@@ -158,6 +159,11 @@ public abstract class StorageContractTest extends SinkContractTest {
 
     @Override
     public List<String> reportMissingValues(String key, List<String> fields) {
+      return fields;
+    }
+
+    @Override
+    public List<MissingField> reportMissingFields(String key, List<MissingField> fields) {
       return fields;
     }
   }

@@ -244,7 +244,7 @@ class StorageSinkTest extends StorageContractTest {
     }
 
     assertHolds(ORDERS, doc(1, "fast"));
-    assertThat(slow.suspended().get(ORDERS)).contains("pipeline other");
+    assertThat(slow.suspended().get(ORDERS)).asString().contains("pipeline other");
   }
 
   @Test

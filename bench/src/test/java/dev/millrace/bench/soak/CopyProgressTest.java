@@ -9,6 +9,7 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.Generation;
 import dev.millrace.model.KeyRange;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -58,7 +59,7 @@ final class CopyProgressTest {
   private static CopyState state(Status status, long copied, KeyRange... ranges) {
     CollectionCopy copy =
         new CollectionCopy(
-            ID, new Generation("82", 1), status, false, "", List.of(ranges), copied, 200);
+            ID, new Generation("82", 1), status, false, Reason.NONE, List.of(ranges), copied, 200);
     return new CopyState(
         true, 1, true, Map.of(new Namespace("d", "c"), copy), 0, 0, false, CopyState.Edits.NONE);
   }

@@ -17,7 +17,7 @@ final class UnreadableCollections {
     Map<Namespace, CollectionCopy> collections = checkpoint.copy().collections();
     if (!collections.equals(before)) {
       collections.forEach((name, copy) -> {
-        if (copy.status() == CollectionCopy.Status.UNREADABLE && !copy.equals(before.get(name))) {
+        if (copy.status().isBlocked() && !copy.equals(before.get(name))) {
           Warning.of(
                   "MR-CONNECT-SNAPSHOT",
                   "the snapshot of {collection} is incomplete, and Millrace tries it again: {}",

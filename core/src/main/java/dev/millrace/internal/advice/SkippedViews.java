@@ -1,7 +1,7 @@
 package dev.millrace.internal.advice;
 
-import dev.millrace.internal.Reason;
 import dev.millrace.internal.log.Warning;
+import dev.millrace.model.Reason;
 import java.util.Collection;
 import java.util.stream.Collectors;
 
@@ -10,7 +10,7 @@ public final class SkippedViews {
   public static final String CURE = "name it in --views, or in the `views` of a separate pipeline";
 
   /** The reason for skipping a view that the user has not asked for. */
-  public static final String REASON = Reason.Kind.VIEW.with("to copy it, " + CURE).encoded();
+  public static final Reason REASON = Reason.Kind.VIEW.with("to copy it, " + CURE);
 
   /** The reason for skipping a view that the user has listed in {@code collections}. */
   public static final String MISTAKEN = "a view and no collection: instead, " + CURE;

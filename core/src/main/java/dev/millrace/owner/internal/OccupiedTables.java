@@ -1,11 +1,11 @@
 package dev.millrace.owner.internal;
 
-import dev.millrace.internal.Reason;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.owner.internal.FilledTable.Author;
 import dev.millrace.source.PrivateFields;
 import java.util.HashMap;

@@ -1,11 +1,11 @@
 package dev.millrace.owner.internal;
 
-import dev.millrace.internal.Reason;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.sink.internal.Suspensions;
 import dev.millrace.source.PrivateFields;
 import dev.millrace.table.Row;
@@ -295,7 +295,7 @@ final class StepGuard implements TableGuard {
             occupied
                 .reasonFor(name)
                 .orElseGet(() -> Reason.Kind.FOREIGN.with(ownership.refusal(name)));
-        suspensions.suspend(name, reason.encoded(), checkpoint);
+        suspensions.suspend(name, reason, checkpoint);
       } else if (progress == null || !progress.isPending()) {
         suspensions.end(name);
       }
@@ -303,7 +303,9 @@ final class StepGuard implements TableGuard {
     for (Namespace name : unfilled) {
       if (!leftOut.contains(name) && NeededTables.uuidOf(name, checkpoint.copy()) != null) {
         suspensions.requestSnapshot(
-            name, "it was renamed, and one of the two tables is not this pipeline's", checkpoint);
+            name,
+            Reason.other("it was renamed, and one of the two tables is not this pipeline's"),
+            checkpoint);
       }
     }
   }

@@ -1,10 +1,10 @@
 package dev.millrace.sink.internal;
 
-import dev.millrace.internal.Reason;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
@@ -46,9 +46,9 @@ public class Suspensions {
    * @param time the cluster time of the batch that left out the first change
    * @param bookmark the text of a {@link Bookmark}
    */
-  public record Suspension(String reason, long time, String bookmark) {
+  public record Suspension(Reason reason, long time, String bookmark) {
     /** Creates a suspension that only a snapshot can end. */
-    public Suspension(String reason, long time) {
+    public Suspension(Reason reason, long time) {
       this(reason, time, Bookmark.NONE);
     }
 
@@ -60,14 +60,15 @@ public class Suspensions {
       return (HexFormat.of().withUpperCase().toHexDigits(time) + " " + bookmark).strip();
     }
 
-    /** Reads a stored suspension, from its reason and the text that {@link #place} returned. */
+    /** Reads a stored suspension, from its encoded reason and the text of {@link #place}. */
     public static Suspension of(String reason, String place) {
       String[] parts = place.split(" ", 2);
       long time =
           parts[0].matches("\\p{XDigit}{16}.*")
               ? HexFormat.fromHexDigitsToLong(place, 0, 16)
               : ClusterTime.NONE;
-      return new Suspension(reason, time, parts.length == 1 ? Bookmark.NONE : parts[1]);
+      return new Suspension(
+          Reason.decode(reason), time, parts.length == 1 ? Bookmark.NONE : parts[1]);
     }
   }
 
@@ -111,8 +112,8 @@ public class Suspensions {
   }
 
   /** Returns the reason for each suspended collection, as of the last commit. */
-  public Map<Namespace, String> reasons() {
-    Map<Namespace, String> reasons = new TreeMap<>();
+  public Map<Namespace, Reason> reasons() {
+    Map<Namespace, Reason> reasons = new TreeMap<>();
     committed.forEach((collection, it) -> reasons.put(collection, it.reason()));
     return reasons;
   }
@@ -170,7 +171,7 @@ public class Suspensions {
    *
    * @param checkpoint the checkpoint at the end of the current batch
    */
-  public final void leaveOut(Namespace collection, String reason, Checkpoint checkpoint) {
+  public final void leaveOut(Namespace collection, Reason reason, Checkpoint checkpoint) {
     Checkpoint stored = lastStored;
     // If the collection is already suspended, it has missed earlier batches too, so it cannot catch
     // up from this one.
@@ -180,7 +181,7 @@ public class Suspensions {
   }
 
   /** Suspends a collection until a new snapshot, in the batch that ends with this checkpoint. */
-  public final void suspend(Namespace collection, String reason, Checkpoint checkpoint) {
+  public final void suspend(Namespace collection, Reason reason, Checkpoint checkpoint) {
     current.put(collection, new Suspension(reason, checkpoint.position().clusterTime()));
   }
 
@@ -188,10 +189,10 @@ public class Suspensions {
    * Makes the engine take a snapshot of a collection whose table accepts writes. The request is
    * stored as a suspension without a bookmark. An existing suspension loses its bookmark.
    */
-  public final void requestSnapshot(Namespace collection, String reason, Checkpoint checkpoint) {
+  public final void requestSnapshot(Namespace collection, Reason reason, Checkpoint checkpoint) {
     Suspension earlier = current.get(collection);
     if (earlier == null) {
-      suspend(collection, Reason.Kind.SNAPSHOT_DUE.with(reason).encoded(), checkpoint);
+      suspend(collection, Reason.snapshotDue(reason), checkpoint);
     } else {
       current.put(collection, new Suspension(earlier.reason(), earlier.time()));
     }
@@ -205,7 +206,7 @@ public class Suspensions {
    */
   public final boolean acceptsRows(Namespace collection) {
     Suspension suspension = current.get(collection);
-    return suspension == null || Reason.decode(suspension.reason()).is(Reason.Kind.SNAPSHOT_DUE);
+    return suspension == null || suspension.reason().is(Reason.Kind.SNAPSHOT_DUE);
   }
 
   /** Ends a suspension whose missing changes no longer matter, for example after a drop. */

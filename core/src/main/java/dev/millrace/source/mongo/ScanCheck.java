@@ -1,6 +1,5 @@
 package dev.millrace.source.mongo;
 
-import dev.millrace.internal.Reason;
 import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.advice.SkippedViews;
 import dev.millrace.internal.log.Warning;
@@ -11,6 +10,7 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Entry;
 import dev.millrace.source.Scanning.When;
@@ -108,10 +108,10 @@ public final class ScanCheck {
                           name,
                           Entry.NotCopyable.ABSENT.reason())
                       .finding());
-            } else if (entry instanceof Entry.NotCopyable(String reason)
-                && Reason.decode(reason).is(Reason.Kind.VIEW)) {
+            } else if (entry instanceof Entry.NotCopyable(Reason reason)
+                && reason.is(Reason.Kind.VIEW)) {
               views.add(name);
-            } else if (entry instanceof Entry.NotCopyable(String reason)) {
+            } else if (entry instanceof Entry.NotCopyable(Reason reason)) {
               Finding.Level level =
                   named.contains(name) ? Finding.Level.FAULT : Finding.Level.WARNING;
               findings.add(Warning.of(LEFT_OUT, "{collection} is {}", name, reason).finding(level));

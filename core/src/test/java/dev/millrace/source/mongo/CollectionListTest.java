@@ -65,8 +65,12 @@ class CollectionListTest {
     assertThat(capped.exact()).isFalse();
     Entry.Copyable clustered = (Entry.Copyable) entry(listing, "clustered");
     assertThat(clustered.exact()).isTrue();
-    assertThat(((Entry.NotCopyable) entry(listing, "view")).reason()).contains("a view", "--views");
-    assertThat(((Entry.NotCopyable) entry(listing, "times")).reason()).contains("time-series");
+    assertThat(((Entry.NotCopyable) entry(listing, "view")).reason())
+        .asString()
+        .contains("a view", "--views");
+    assertThat(((Entry.NotCopyable) entry(listing, "times")).reason())
+        .asString()
+        .contains("time-series");
   }
 
   @Test

@@ -9,6 +9,7 @@ import dev.millrace.lab.Lab;
 import dev.millrace.model.Batch;
 import dev.millrace.model.Change;
 import dev.millrace.model.ClusterTime;
+import dev.millrace.model.Reason;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Entry;
 import dev.millrace.source.Source;
@@ -124,6 +125,6 @@ class FrontierTest {
   }
 
   private static Entry nothing() {
-    return new Entry.NotCopyable("not listed");
+    return new Entry.NotCopyable(Reason.other("not listed"));
   }
 }

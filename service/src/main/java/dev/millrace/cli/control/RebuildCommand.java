@@ -16,6 +16,7 @@ import dev.millrace.config.PipelineConfig;
 import dev.millrace.config.SavedText;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.MissingField.Cause;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.MissingValues;
 import dev.millrace.table.TableView;
@@ -157,9 +158,7 @@ public final class RebuildCommand implements Callable<Integer> {
           .forEach((field, count) ->
               left.add(
                   collection,
-                  MissingValues.isOfUnmappedIndexField(field)
-                      ? field
-                      : MissingValues.ofKeptIndexField(field),
+                  field.cause() == Cause.UNMAPPED ? field : Cause.KEPT_MAPPING.in(field.path()),
                   count));
       new NoticePrinter(console.out()).print(new MissingValueReport(left.counts()).remarks());
     }

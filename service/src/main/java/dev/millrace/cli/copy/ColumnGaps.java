@@ -4,6 +4,8 @@ import dev.millrace.cli.common.NoticePrinter;
 import dev.millrace.internal.log.Phrase;
 import dev.millrace.internal.log.Remark;
 import dev.millrace.internal.log.RemarkGroup;
+import dev.millrace.model.MissingField;
+import dev.millrace.model.MissingField.Cause;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.ColumnAdvice;
 import dev.millrace.table.MissingPart;
@@ -19,32 +21,44 @@ import java.util.TreeMap;
 
 /** What a query of the target's columns misses, although the rows have arrived. */
 record ColumnGaps(
-    Map<Namespace, Map<String, Long>> missingValues,
+    Map<Namespace, Map<MissingField, Long>> missingValues,
     Map<Namespace, List<MissingPart>> droppedColumns) {
   /**
    * @param ofThisRun the missing values that the pipeline has counted. It may not know older rows
    */
   static ColumnGaps read(
-      TableView tables, Set<Namespace> collections, Map<Namespace, Map<String, Long>> ofThisRun) {
+      TableView tables,
+      Set<Namespace> collections,
+      Map<Namespace, Map<MissingField, Long>> ofThisRun) {
     MissingValues missing = new MissingValues();
     ofThisRun.forEach(missing::addAll);
     tables
         .countMissingValues(collections)
         .forEach((name, counts) -> {
+          Map<MissingField, Long> own = missing.of(name);
           // If both agree, the pipeline's counts also show which values have the right type.
-          if (!counts.equals(MissingValues.byField(missing.of(name)))) {
-            Set<String> ofOtherTypes = missing.of(name).keySet();
+          if (!agree(counts, own)) {
             missing.forget(name);
-            counts.forEach((field, count) ->
-                missing.add(
-                    name,
-                    ofOtherTypes.contains(MissingValues.shown(field))
-                        ? field
-                        : MissingValues.ofUnknownType(field),
-                    count));
+            counts.forEach((field, count) -> missing.add(name, confirmed(field, own), count));
           }
         });
     return new ColumnGaps(missing.counts(), new TreeMap<>(tables.droppedColumns(collections)));
+  }
+
+  private static boolean agree(Map<MissingField, Long> ofTarget, Map<MissingField, Long> own) {
+    return ofTarget.keySet().stream().allMatch(it -> it.cause() == Cause.OTHER_TYPE)
+        && MissingValues.byField(ofTarget).equals(MissingValues.byField(own));
+  }
+
+  /**
+   * A table does not store why a value is missing, so its counts have {@code OTHER_TYPE} for all
+   * fields. That cause is unknown, unless the pipeline has seen it too.
+   */
+  private static MissingField confirmed(MissingField field, Map<MissingField, Long> own) {
+    return field.cause() != Cause.OTHER_TYPE
+            || own.containsKey(field.at(MissingValues.shown(field.path())))
+        ? field
+        : Cause.UNKNOWN_TYPE.in(field.path());
   }
 
   boolean isEmpty() {

@@ -6,7 +6,6 @@ import dev.millrace.config.PipelineConfig;
 import dev.millrace.deadletters.DeadLetter;
 import dev.millrace.engine.CollectionActivity;
 import dev.millrace.engine.CopyView;
-import dev.millrace.internal.Reason;
 import dev.millrace.internal.advice.Messages;
 import dev.millrace.internal.advice.SkippedViews;
 import dev.millrace.internal.log.Phrase;
@@ -15,6 +14,7 @@ import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.progress.Wording;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -83,8 +83,7 @@ record CopySummary(
   }
 
   private static boolean isSkippedView(CopyView.Collection it) {
-    return it.status() == CollectionCopy.Status.NOT_COPYABLE
-        && Reason.decode(it.reason()).is(Reason.Kind.VIEW);
+    return it.status() == CollectionCopy.Status.NOT_COPYABLE && it.reason().is(Reason.Kind.VIEW);
   }
 
   private void printTable(PrintStream out) {
@@ -173,16 +172,17 @@ record CopySummary(
   }
 
   private Optional<Phrase> gapOf(CopyView.Collection it) {
-    if (Reason.decode(it.reason()).is(Reason.Kind.PRIVATE_HELD)) {
+    if (it.reason().is(Reason.Kind.PRIVATE_HELD)) {
       return Optional.of(
           Phrase.of(
               "{}, which is --as-written here. If you correct a field in --mask, --hash or --omit, also give its old spelling to --reveal",
-              Phrase.about(it.namespace(), it.reason())));
+              Phrase.about(it.namespace(), it.reason().toString())));
     }
     if (it.status().isPending() || it.suspended()) {
       return Optional.of(
           Phrase.about(
-              it.namespace(), it.paused() ? Messages.SNAPSHOT_PAUSED.text() : it.reason()));
+              it.namespace(),
+              it.paused() ? Messages.SNAPSHOT_PAUSED.text() : it.reason().toString()));
     }
     return Optional.ofNullable(rejected.get(it.namespace()))
         .map(its ->

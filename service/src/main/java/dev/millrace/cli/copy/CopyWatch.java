@@ -5,11 +5,10 @@ import dev.millrace.cli.common.ExitCode;
 import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
-import dev.millrace.internal.Reason;
-import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.Reason;
 import dev.millrace.progress.CollectionProgress;
 import dev.millrace.progress.ProgressDisplay;
 import dev.millrace.progress.ProgressLines;
@@ -120,7 +119,7 @@ final class CopyWatch implements AutoCloseable {
   }
 
   private static boolean isAllDueTo(Reason.Kind kind, CopyView view) {
-    return unfinished(view).stream().allMatch(it -> Reason.decode(it.reason()).is(kind));
+    return unfinished(view).stream().allMatch(it -> it.reason().is(kind));
   }
 
   private CopyView awaitView(Predicate<CopyView> isFinal) {
@@ -177,9 +176,7 @@ final class CopyWatch implements AutoCloseable {
   private static boolean isBlocked(CopyView view) {
     List<CopyView.Collection> left = unfinished(view);
     return !left.isEmpty()
-        && left.stream()
-            .allMatch(it ->
-                it.suspended() || it.paused() || it.status() == CollectionCopy.Status.UNREADABLE);
+        && left.stream().allMatch(it -> it.suspended() || it.paused() || it.status().isBlocked());
   }
 
   private boolean isOutOfTime() {

@@ -208,7 +208,7 @@ public final class TemporaryInstance implements LocalPipeline {
 
   private static Optional<String> gapOf(CopyView.Collection it) {
     return it.status().isPending() || it.suspended()
-        ? Optional.of(it.paused() ? "paused; `millrace resume` continues" : it.reason())
+        ? Optional.of(it.paused() ? "paused; `millrace resume` continues" : it.reason().toString())
         : it.sharedIdsAdvice();
   }
 

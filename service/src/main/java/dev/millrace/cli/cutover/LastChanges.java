@@ -7,12 +7,12 @@ import dev.millrace.config.PipelineConfig;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
 import dev.millrace.ha.SoloLeadership;
-import dev.millrace.internal.Reason;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.targets.Cutover;
 import dev.millrace.wiring.Wiring;
 import java.time.Duration;
@@ -130,7 +130,8 @@ final class LastChanges implements AutoCloseable {
     List<String> holds =
         checkpoint.copy().collections().values().stream()
             .map(CollectionCopy::reason)
-            .filter(it -> Reason.decode(it).is(Reason.Kind.PRIVATE_HELD))
+            .filter(it -> it.is(Reason.Kind.PRIVATE_HELD))
+            .map(Reason::toString)
             .toList();
     if (!holds.isEmpty()) {
       throw CutoverSteps.failure(CutoverCodes.INCOMPLETE, "the target lacks documents", holds);

@@ -19,11 +19,11 @@ import dev.millrace.http.GeneratedToken;
 import dev.millrace.http.Instance;
 import dev.millrace.http.Listener;
 import dev.millrace.http.PipelineHandle;
-import dev.millrace.internal.Reason;
 import dev.millrace.internal.log.CodedLog;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.internal.memory.MemoryBudget;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.Reason;
 import dev.millrace.wiring.Wiring;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -247,8 +247,7 @@ public final class RunningProgram implements AutoCloseable {
     List<CopyView.Collection> all = pipeline.copy().collections();
     return pipeline.config().copy().snapshot() == CopyPlan.Snapshot.ONLY
         && pipeline.copy().listed()
-        && (all.isEmpty()
-            || all.stream().anyMatch(it -> Reason.decode(it.reason()).is(Reason.Kind.ABSENT)));
+        && (all.isEmpty() || all.stream().anyMatch(it -> it.reason().is(Reason.Kind.ABSENT)));
   }
 
   /**

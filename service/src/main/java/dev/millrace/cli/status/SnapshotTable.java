@@ -3,11 +3,9 @@ package dev.millrace.cli.status;
 import dev.millrace.api.SnapshotInfo;
 import dev.millrace.cli.status.Listing.Attention;
 import dev.millrace.cli.status.Listing.Row;
-import dev.millrace.internal.Blockage;
 import dev.millrace.progress.Wording;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * Prints the snapshot of each collection. Scripts get the states of the HTTP API. A terminal gets a
@@ -67,8 +65,14 @@ final class SnapshotTable {
 
   private String state(SnapshotInfo.Collection one) {
     String state = one.suspended() ? "suspended" : one.status().replace('_', ' ');
-    if (state.equals("unreadable")) {
-      state = Blockage.of(one.reason()).name().toLowerCase(Locale.ROOT);
+    if (!one.suspended() && one.hasBlockedSnapshot()) {
+      state =
+          switch (one.blockedStatus()) {
+            case FILTER_HELD -> "held";
+            case PRIVATE_HELD -> "private";
+            case REPLACED -> "replaced";
+            default -> state;
+          };
     }
     if (!listing.isTerminal() || !state.equals("pending")) {
       return one.paused() ? state + ", paused" : state;
@@ -87,7 +91,7 @@ final class SnapshotTable {
   }
 
   private static Attention attention(SnapshotInfo.Collection one) {
-    if (one.suspended() || one.status().equals("unreadable")) {
+    if (one.suspended() || one.hasBlockedSnapshot()) {
       return Attention.PROBLEM;
     }
     if (one.hasPendingSnapshot()) {

@@ -19,7 +19,6 @@ import java.io.PrintStream;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -114,8 +113,8 @@ record StoredStatus(
       String name, CollectionCopy copy, Optional<TableTime> time) {
     return new SnapshotInfo.Collection(
         name,
-        copy.status().name().toLowerCase(Locale.ROOT),
-        copy.reason(),
+        SnapshotInfo.Collection.word(copy.status()),
+        copy.reason().encoded(),
         copy.copied(),
         Optional.of(copy.estimated()),
         /* ranges= */ 0,

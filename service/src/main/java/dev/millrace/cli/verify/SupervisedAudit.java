@@ -6,6 +6,7 @@ import dev.millrace.engine.CopyRequest;
 import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.source.internal.ScanLimiter;
@@ -89,7 +90,7 @@ public final class SupervisedAudit implements AuditedPipeline {
   }
 
   @Override
-  public Map<Namespace, Map<String, Long>> missingValues() {
+  public Map<Namespace, Map<MissingField, Long>> missingValues() {
     return supervisor.missingValues();
   }
 

@@ -15,6 +15,7 @@ import dev.millrace.config.ConfigResult;
 import dev.millrace.engine.CopyView;
 import dev.millrace.engine.Supervisor;
 import dev.millrace.lab.MongoServers;
+import dev.millrace.model.Reason;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import java.io.IOException;
@@ -85,7 +86,9 @@ class FilterCorrectionTest extends CopyFixture {
     Path file =
         runTwoPipelines(
             "{name: Zoe}",
-            it -> it.collections().stream().anyMatch(one -> one.reason().contains("FILTER-HELD")));
+            it ->
+                it.collections().stream()
+                    .anyMatch(one -> one.reason().is(Reason.Kind.FILTER_HELD)));
 
     assertThat(Ran.of(List.of("status", file.toString())).out())
         .containsSubsequence("pipeline a", "held", " -p a`", "pipeline b", "held", " -p b`");

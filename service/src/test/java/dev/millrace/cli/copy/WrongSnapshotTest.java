@@ -15,6 +15,7 @@ import dev.millrace.ha.SoloLeadership;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Entry;
 import dev.millrace.source.CopySource.Listing;
@@ -159,7 +160,7 @@ class WrongSnapshotTest extends CopyFixture {
           .untilAsserted(() ->
               assertThat(pipeline.copy().collections())
                   .extracting(CopyView.Collection::reason)
-                  .anyMatch(it -> it.contains("MR-SWEEP-REFUSED")));
+                  .anyMatch(it -> it.root().is(Reason.Kind.SWEEP_REFUSED)));
 
       assertThat(sql(NAMES)).hasSize(3).isEqualTo(rows);
       assertThat(pipeline.copy().commit().consistent()).isFalse();

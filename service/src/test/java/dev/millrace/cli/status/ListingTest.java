@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.api.AuditInfo;
 import dev.millrace.api.SnapshotInfo;
 import dev.millrace.cli.status.SnapshotTable.Pipeline;
-import dev.millrace.internal.Reason;
+import dev.millrace.model.Reason;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.ArrayList;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.cli.common.Console;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.verify.Difference;
 import dev.millrace.verify.Differing;
@@ -108,7 +109,7 @@ class VerifyReportTest {
             counts.getOrDefault("dead", 0),
             !counts.containsKey("cut"),
             1,
-            values == 0 ? Map.of() : Map.of(ORDERS, Map.of("price", values)));
+            values == 0 ? Map.of() : Map.of(ORDERS, Map.of(MissingField.of("price"), values)));
     VerifyReport report = new VerifyReport("shop", found, System.nanoTime());
     report.repaired(counts.getOrDefault("repaired", 0));
     return report;

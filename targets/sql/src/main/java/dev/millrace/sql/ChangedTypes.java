@@ -4,6 +4,7 @@ import dev.millrace.deadletters.internal.DeadLetterTable;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.database.KeyRanges;
 import dev.millrace.sql.database.Queries;
@@ -226,7 +227,7 @@ final class ChangedTypes {
     }
     String reason = "columns of table %s have new types".formatted(part.table());
     suspended.load(connection);
-    suspended.awaitSnapshot(connection, part.namespace(), reason, at);
+    suspended.awaitSnapshot(connection, part.namespace(), Reason.other(reason), at);
     commits.withdraw(connection, reason);
     return Math.max(1, part.rows());
   }

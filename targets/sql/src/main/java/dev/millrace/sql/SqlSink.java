@@ -10,6 +10,7 @@ import dev.millrace.json.JsonBuffer;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.model.Term;
@@ -314,7 +315,7 @@ public final class SqlSink extends TableWriter implements TimedSink {
 
   /** Counts the values that did not fit their columns, by collection and field. */
   @Override
-  public Map<Namespace, Map<String, Long>> missingValues() {
+  public Map<Namespace, Map<MissingField, Long>> missingValues() {
     return catalog.map(it -> it.mismatches().byField()).orElse(Map.of());
   }
 

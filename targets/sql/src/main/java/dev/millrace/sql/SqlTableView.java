@@ -2,6 +2,7 @@ package dev.millrace.sql;
 
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.JsonMode;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.owner.internal.FilledTable;
@@ -217,20 +218,23 @@ public final class SqlTableView implements OwnedTables {
   }
 
   @Override
-  public List<String> missingValues(Namespace namespace, RawValue document) {
+  public List<MissingField> missingValues(Namespace namespace, RawValue document) {
     Found table = knownTable(namespace);
     if (table == null || table.fields().isEmpty() || fitting.remove(document)) {
       return List.of();
     }
     RowFields row = cells.read(namespace, document.bytes(), document.offset());
-    List<String> paths = new ArrayList<>(table.values().of(row.cells()).missingFields());
+    List<MissingField> missing = new ArrayList<>(table.values().of(row.cells()).missingFields());
     for (ChildTableView child : table.children()) {
       for (ChildTableView.Element element : child.wanted(row.items())) {
-        element.cells().missingFields().forEach(field -> paths.add(child.path() + "." + field));
+        element
+            .cells()
+            .missingFields()
+            .forEach(field -> missing.add(field.at(child.path() + "." + field.path())));
       }
     }
-    paths.addAll(valuesAsText(namespace, table, row));
-    return paths;
+    valuesAsText(namespace, table, row).forEach(path -> missing.add(MissingField.of(path)));
+    return missing;
   }
 
   private List<String> valuesAsText(Namespace namespace, Found table, RowFields row) {
@@ -242,12 +246,12 @@ public final class SqlTableView implements OwnedTables {
   }
 
   @Override
-  public Optional<Map<String, Long>> countMissingValues(Namespace namespace) {
+  public Optional<Map<MissingField, Long>> countMissingValues(Namespace namespace) {
     return Optional.ofNullable(countMissingValues(Set.of(namespace)).get(namespace));
   }
 
   @Override
-  public Map<Namespace, Map<String, Long>> countMissingValues(Set<Namespace> collections) {
+  public Map<Namespace, Map<MissingField, Long>> countMissingValues(Set<Namespace> collections) {
     MismatchedRows rows =
         database.read("listing the indexes in", it -> new MismatchedRows(it, database.dialect()));
     List<TableTests.Test> tests =
@@ -261,7 +265,7 @@ public final class SqlTableView implements OwnedTables {
   }
 
   @Override
-  public Map<Namespace, Map<String, Long>> countMissingValuesQuickly(
+  public Map<Namespace, Map<MissingField, Long>> countMissingValuesQuickly(
       Predicate<Namespace> collections) {
     Set<Namespace> cheap = new HashSet<>(collections());
     cheap.removeIf(collections.negate());
@@ -300,17 +304,19 @@ public final class SqlTableView implements OwnedTables {
         .toList();
   }
 
-  private Map<String, Long> countMissingValues(Namespace namespace, MismatchedRows rows) {
+  private Map<MissingField, Long> countMissingValues(Namespace namespace, MismatchedRows rows) {
     return database.read(
         "counting missing values in",
         connection -> {
-          Map<String, Long> counts = new HashMap<>();
+          Map<MissingField, Long> counts = new HashMap<>();
           Found table = table(connection, namespace).orElse(null);
           if (table != null && table.fields().isPresent()) {
-            counts.putAll(rows.count(connection, table.name(), "id", notDeletedCondition(table)));
+            rows.count(connection, table.name(), "id", notDeletedCondition(table))
+                .forEach((field, count) -> counts.put(MissingField.of(field), count));
             for (ChildTableView child : table.children()) {
               rows.count(connection, child.table(), ChildTables.PARENT, "TRUE")
-                  .forEach((field, count) -> counts.put(child.path() + "." + field, count));
+                  .forEach((field, count) ->
+                      counts.put(MissingField.of(child.path() + "." + field), count));
             }
           }
           return counts;

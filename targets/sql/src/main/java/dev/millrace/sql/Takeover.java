@@ -6,6 +6,7 @@ import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.model.Term;
 import dev.millrace.owner.internal.Owners;
 import dev.millrace.sql.catalog.Catalog;
@@ -269,8 +270,9 @@ final class Takeover {
           .filter(it ->
               !StoredRules.write(before.get().of(it))
                   .equals(StoredRules.write(config.columns().rules().of(it))))
-          .forEach(
-              it -> suspended.requestSnapshot(it, "the settings have changed", inTarget.get()));
+          .forEach(it ->
+              suspended.requestSnapshot(
+                  it, Reason.other("the settings have changed"), inTarget.get()));
       suspended.saveIn(connection);
     }
     ownTables.keySet().removeIf(suspended::contains);

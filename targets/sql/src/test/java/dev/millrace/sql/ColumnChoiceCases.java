@@ -5,6 +5,7 @@ import static dev.millrace.sql.ColumnSetup.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.model.Change;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.table.RowKey;
@@ -240,7 +241,8 @@ public abstract class ColumnChoiceCases extends ColumnFixture {
       for (String value : List.of("1.5", "true", "{$date: 0}")) {
         BsonDocument order =
             BsonDocument.parse("{_id: 2, depth: %1$s, zip: %1$s}".formatted(value));
-        assertThat(view.missingValues(ORDERS, RawValue.of(order))).containsExactly("depth");
+        assertThat(view.missingValues(ORDERS, RawValue.of(order)))
+            .containsExactly(MissingField.of("depth"));
       }
     }
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.table.TableOptions;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -27,7 +28,7 @@ public abstract class ReplacedTableCases extends ColumnFixture {
     snapshot("{_id: 1, total: 2, items: [{n: 1}]}");
   }
 
-  private Map<Namespace, String> suspended() {
+  private Map<Namespace, Reason> suspended() {
     return ((SqlSink) sink).suspended();
   }
 
@@ -38,7 +39,7 @@ public abstract class ReplacedTableCases extends ColumnFixture {
     restore(table);
     open(OPTIONS);
     restart(OPTIONS);
-    assertThat(suspended().get(ORDERS)).contains("replaced table " + table + ",");
+    assertThat(suspended().get(ORDERS)).asString().contains("replaced table " + table + ",");
 
     snapshot("{_id: 1, total: 3, items: [{n: 2}]}");
     restart(OPTIONS);
@@ -51,7 +52,7 @@ public abstract class ReplacedTableCases extends ColumnFixture {
     await()
         .untilAsserted(() -> {
           deliver();
-          assertThat(suspended().get(ORDERS)).contains("replaced table orders,");
+          assertThat(suspended().get(ORDERS)).asString().contains("replaced table orders,");
         });
   }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.model.Change;
 import dev.millrace.model.Generation;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.TableView;
 import dev.millrace.testing.SnapshotMarkers;
@@ -32,10 +33,13 @@ public abstract class StaleColumnCases extends ColumnFixture {
     deliver(order("{_id: 1, zip: 1, items: [{n: 1}]}"));
     for (int i = 0; i < 3; i++) {
       deliver(order("{_id: 2, zip: 'a', items: [{n: 'b'}, {n: 'c'}], i: %d}".formatted(i)));
-      assertThat(sink.missingValues()).isEqualTo(Map.of(ORDERS, Map.of("zip", 1L, "items.n", 2L)));
+      assertThat(sink.missingValues())
+          .isEqualTo(
+              Map.of(ORDERS, Map.of(MissingField.of("zip"), 1L, MissingField.of("items.n"), 2L)));
     }
     deliver(order("{_id: 2, zip: 2, items: [{n: 'b'}]}"));
-    assertThat(sink.missingValues()).isEqualTo(Map.of(ORDERS, Map.of("items.n", 1L)));
+    assertThat(sink.missingValues())
+        .isEqualTo(Map.of(ORDERS, Map.of(MissingField.of("items.n"), 1L)));
     deliver(order("{_id: 2}"));
     assertThat(sink.missingValues()).isEmpty();
   }
@@ -46,7 +50,8 @@ public abstract class StaleColumnCases extends ColumnFixture {
     open(settings("{child_tables: ['items']}"));
     deliver(order("{_id: 1, zip: 1, items: [{n: 1}]}"));
     deliver(order("{_id: 2, zip: 'a', items: [{n: 'b'}, {n: 'c'}]}"));
-    Map<String, Long> counts = Map.of("zip", 1L, "items.n", 2L);
+    Map<MissingField, Long> counts =
+        Map.of(MissingField.of("zip"), 1L, MissingField.of("items.n"), 2L);
     assertThat(sink.missingValues()).isEqualTo(Map.of(ORDERS, counts));
     try (TableView view = place().view(settings("{child_tables: ['items']}"), "orders")) {
       assertThat(view.countMissingValues(ORDERS)).contains(counts);

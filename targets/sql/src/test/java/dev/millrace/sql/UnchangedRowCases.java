@@ -8,6 +8,7 @@ import dev.millrace.model.Change;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Generation;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Parcel;
 import dev.millrace.table.TableOptions;
@@ -119,7 +120,8 @@ public abstract class UnchangedRowCases extends ColumnFixture {
     logWrites("orders", "orders__items", "orders_history");
     sweep(begin(A, B, C));
     assertThat(writes()).isEmpty();
-    assertThat(((SqlSink) sink).missingValues()).isEqualTo(Map.of(ORDERS, Map.of("ok", 1L)));
+    assertThat(((SqlSink) sink).missingValues())
+        .isEqualTo(Map.of(ORDERS, Map.of(MissingField.of("ok"), 1L)));
     assertNoNotes();
   }
 

@@ -1,6 +1,7 @@
 package dev.millrace.verify.audit;
 
 import dev.millrace.model.Format;
+import dev.millrace.model.MissingField;
 import dev.millrace.table.Proof;
 import dev.millrace.verify.Difference;
 import dev.millrace.verify.Place;
@@ -119,7 +120,7 @@ final class AuditJson {
         .missingValues()
         .forEach((field, count) ->
             missing.add(
-                new BsonDocument("field", new BsonString(field))
+                new BsonDocument("field", new BsonString(field.encoded()))
                     .append("count", new BsonInt64(count))));
     return new BsonDocument("documents", new BsonInt64(tally.documents()))
         .append("rows", new BsonInt64(tally.rows()))
@@ -153,10 +154,12 @@ final class AuditJson {
   }
 
   private static Tally tally(BsonDocument stored) {
-    Map<String, Long> missing = new TreeMap<>();
+    Map<MissingField, Long> missing = new TreeMap<>();
     for (BsonValue each : stored.getArray("missing_values", new BsonArray())) {
       BsonDocument one = each.asDocument();
-      missing.put(one.getString("field").getValue(), one.getNumber("count").longValue());
+      missing.put(
+          MissingField.decode(one.getString("field").getValue()),
+          one.getNumber("count").longValue());
     }
     Tally counts =
         new Tally(

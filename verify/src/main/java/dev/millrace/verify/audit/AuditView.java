@@ -1,5 +1,6 @@
 package dev.millrace.verify.audit;
 
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import java.time.Instant;
 import java.util.List;
@@ -71,7 +72,7 @@ public record AuditView(
       Optional<CollectionAudit> audit,
       long estimated,
       String detail,
-      Map<String, Long> missingValues,
+      Map<MissingField, Long> missingValues,
       boolean suspended) {
     public Collection(
         Namespace namespace,
@@ -79,7 +80,7 @@ public record AuditView(
         Optional<CollectionAudit> audit,
         long estimated,
         String detail,
-        Map<String, Long> missingValues) {
+        Map<MissingField, Long> missingValues) {
       this(namespace, verdict, audit, estimated, detail, missingValues, false);
     }
 

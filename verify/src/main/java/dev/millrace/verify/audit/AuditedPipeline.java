@@ -1,5 +1,6 @@
 package dev.millrace.verify.audit;
 
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.verify.VerificationParts;
@@ -46,7 +47,7 @@ public interface AuditedPipeline {
   CompletableFuture<Void> refresh(Namespace collection, List<BsonValue> ids);
 
   /** The values that columns lack, as the sink counts them. */
-  default Map<Namespace, Map<String, Long>> missingValues() {
+  default Map<Namespace, Map<MissingField, Long>> missingValues() {
     return Map.of();
   }
 }

@@ -1,5 +1,6 @@
 package dev.millrace.verify.audit;
 
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import java.util.HashMap;
 import java.util.List;
@@ -12,10 +13,10 @@ import java.util.TreeMap;
  * as far as it has changed since the last complete pass began. Thread-safe.
  */
 final class MissingValueEstimates {
-  private final Map<Namespace, Map<String, Long>> beforePass = new HashMap<>();
-  private final Map<Namespace, Map<String, Long>> beforeLastPass = new HashMap<>();
+  private final Map<Namespace, Map<MissingField, Long>> beforePass = new HashMap<>();
+  private final Map<Namespace, Map<MissingField, Long>> beforeLastPass = new HashMap<>();
 
-  synchronized void passBegins(Namespace name, Map<String, Long> ofTarget) {
+  synchronized void passBegins(Namespace name, Map<MissingField, Long> ofTarget) {
     beforePass.compute(name, (any, earlier) -> ofTarget.isEmpty() ? null : ofTarget);
   }
 
@@ -27,12 +28,13 @@ final class MissingValueEstimates {
    * Records that a review has lowered the counts of a pass. The pass then covers no more than these
    * of the target's counts, or it would hide the next value that the target counts.
    */
-  synchronized void recounted(Namespace name, Map<String, Long> before, Map<String, Long> after) {
-    for (Map<Namespace, Map<String, Long>> ofTarget : List.of(beforePass, beforeLastPass)) {
+  synchronized void recounted(
+      Namespace name, Map<MissingField, Long> before, Map<MissingField, Long> after) {
+    for (Map<Namespace, Map<MissingField, Long>> ofTarget : List.of(beforePass, beforeLastPass)) {
       ofTarget.computeIfPresent(
           name,
           (any, counts) -> {
-            Map<String, Long> covered = new HashMap<>(counts);
+            Map<MissingField, Long> covered = new HashMap<>(counts);
             covered.replaceAll((field, count) -> {
               long left = after.getOrDefault(field, 0L);
               return left < before.getOrDefault(field, 0L) ? Math.min(count, left) : count;
@@ -42,9 +44,9 @@ final class MissingValueEstimates {
     }
   }
 
-  synchronized Map<String, Long> of(
-      Namespace name, CollectionAudit audit, Map<String, Long> ofTarget) {
-    Map<String, Long> counts = new TreeMap<>();
+  synchronized Map<MissingField, Long> of(
+      Namespace name, CollectionAudit audit, Map<MissingField, Long> ofTarget) {
+    Map<MissingField, Long> counts = new TreeMap<>();
     audit.last().ifPresent(it -> counts.putAll(it.tally().missingValues()));
     audit
         .pass()
@@ -52,7 +54,7 @@ final class MissingValueEstimates {
             it.tally()
                 .missingValues()
                 .forEach((field, count) -> counts.merge(field, count, Math::max)));
-    Map<String, Long> covered =
+    Map<MissingField, Long> covered =
         audit.last().isPresent() ? beforeLastPass.getOrDefault(name, Map.of()) : Map.of();
     ofTarget.forEach((field, count) -> {
       long more = count - covered.getOrDefault(field, 0L);

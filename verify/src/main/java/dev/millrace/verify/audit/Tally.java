@@ -1,5 +1,6 @@
 package dev.millrace.verify.audit;
 
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.MissingValues;
 import java.util.Collection;
@@ -25,7 +26,7 @@ public record Tally(
     long deadLetters,
     long unlistedStale,
     long unlistedExtra,
-    Map<String, Long> missingValues,
+    Map<MissingField, Long> missingValues,
     NotedRows noted) {
   static final Tally NONE = new Tally(0, 0, 0, 0, 0, 0, Map.of());
 
@@ -37,7 +38,7 @@ public record Tally(
       long deadLetters,
       long unlistedStale,
       long unlistedExtra,
-      Map<String, Long> missingValues) {
+      Map<MissingField, Long> missingValues) {
     this(
         documents,
         rows,
@@ -96,7 +97,7 @@ public record Tally(
   /**
    * @param keys the rows that lack these values
    */
-  Tally plusMissing(Map<String, Long> more, Collection<String> keys) {
+  Tally plusMissing(Map<MissingField, Long> more, Collection<String> keys) {
     MissingValues sum = new MissingValues();
     sum.addAll(Namespace.NONE, missingValues);
     sum.addAll(Namespace.NONE, more);
@@ -111,7 +112,7 @@ public record Tally(
     return with(deadLetters, missingValues, next);
   }
 
-  private Tally with(long rejected, Map<String, Long> missing, NotedRows keys) {
+  private Tally with(long rejected, Map<MissingField, Long> missing, NotedRows keys) {
     return new Tally(
         documents, rows, undecided, rejected, unlistedStale, unlistedExtra, missing, keys);
   }

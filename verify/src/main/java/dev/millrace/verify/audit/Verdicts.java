@@ -1,5 +1,6 @@
 package dev.millrace.verify.audit;
 
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.verify.ComparedCollection;
 import dev.millrace.verify.RepairObstacle;
@@ -17,7 +18,7 @@ record Verdicts(AuditedPipeline pipeline, AuditSettings settings, AuditResults r
   List<Collection> all() {
     Map<Namespace, Collection> all = new TreeMap<>();
     Map<Namespace, ComparedCollection> listed = results.collections();
-    Map<Namespace, Map<String, Long>> ofTarget = pipeline.missingValues();
+    Map<Namespace, Map<MissingField, Long>> ofTarget = pipeline.missingValues();
     results
         .all()
         .forEach((name, audit) -> {
@@ -55,7 +56,10 @@ record Verdicts(AuditedPipeline pipeline, AuditSettings settings, AuditResults r
   }
 
   private Collection judge(
-      Namespace name, CollectionAudit audit, long estimated, Map<String, Long> missingValues) {
+      Namespace name,
+      CollectionAudit audit,
+      long estimated,
+      Map<MissingField, Long> missingValues) {
     String error = results.error(name);
     Verdict verdict = verdict(audit, !error.isEmpty());
     String detail =

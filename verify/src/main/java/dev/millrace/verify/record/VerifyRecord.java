@@ -2,6 +2,7 @@ package dev.millrace.verify.record;
 
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.MissingValues;
 import dev.millrace.verify.Findings;
@@ -47,7 +48,7 @@ public record VerifyRecord(Map<Namespace, Found> collections) {
   public record Found(
       Map<String, BsonValue> noted,
       long unnoted,
-      Map<String, Long> missingValues,
+      Map<MissingField, Long> missingValues,
       boolean isWhole,
       Optional<Origin> origin) {
     public long rows() {
@@ -186,16 +187,16 @@ public record VerifyRecord(Map<Namespace, Found> collections) {
   }
 
   /** Drops the missing values that the target counts itself, because that count stays current. */
-  public VerifyRecord withoutCounted(Map<Namespace, Map<String, Long>> counted) {
+  public VerifyRecord withoutCounted(Map<Namespace, Map<MissingField, Long>> counted) {
     return changed((name, it) -> {
       MissingValues ofTarget = new MissingValues();
       ofTarget.addAll(name, counted.getOrDefault(name, Map.of()));
       Map<String, Long> covered = MissingValues.byField(ofTarget.of(name));
       Map<String, Long> found = MissingValues.byField(it.missingValues);
-      Map<String, Long> left = new TreeMap<>(it.missingValues);
+      Map<MissingField, Long> left = new TreeMap<>(it.missingValues);
       left.keySet()
           .removeIf(key -> {
-            String field = MissingValues.shown(key);
+            String field = MissingValues.shown(key.path());
             return covered.getOrDefault(field, 0L) >= found.getOrDefault(field, 1L);
           });
       return new Found(it.noted, it.unnoted, left, it.isWhole, it.origin);
@@ -203,7 +204,7 @@ public record VerifyRecord(Map<Namespace, Found> collections) {
   }
 
   /** Adds the missing values that a run has counted, unless they are known. */
-  public VerifyRecord withMissingValues(Map<Namespace, Map<String, Long>> counts) {
+  public VerifyRecord withMissingValues(Map<Namespace, Map<MissingField, Long>> counts) {
     Map<Namespace, Found> all = new HashMap<>(collections);
     counts.forEach((name, byField) -> {
       Found it = all.getOrDefault(name, new Found(Map.of(), 0, Map.of(), false, Optional.empty()));

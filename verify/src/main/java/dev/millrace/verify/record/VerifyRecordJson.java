@@ -2,6 +2,7 @@ package dev.millrace.verify.record;
 
 import dev.millrace.checkpoint.AuditStore;
 import dev.millrace.model.Format;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.verify.record.VerifyRecord.Found;
 import java.util.HashMap;
@@ -49,7 +50,8 @@ public final class VerifyRecordJson {
     found.noted().forEach((key, id) -> addPair(stored, "noted", key, id));
     found
         .missingValues()
-        .forEach((field, count) -> addPair(stored, "missing_values", field, new BsonInt64(count)));
+        .forEach((field, count) ->
+            addPair(stored, "missing_values", field.encoded(), new BsonInt64(count)));
     if (found.unnoted() > 0) {
       stored.append("unnoted", new BsonInt64(found.unnoted()));
     }
@@ -90,9 +92,10 @@ public final class VerifyRecordJson {
   }
 
   private static Found found(BsonDocument stored) {
-    Map<String, Long> missing = new TreeMap<>();
+    Map<MissingField, Long> missing = new TreeMap<>();
     pairs(stored, "missing_values")
-        .forEach((field, count) -> missing.put(field, count.asNumber().longValue()));
+        .forEach((field, count) ->
+            missing.put(MissingField.decode(field), count.asNumber().longValue()));
     return new Found(
         pairs(stored, "noted"),
         stored.getNumber("unnoted", new BsonInt64(0)).longValue(),

@@ -2,6 +2,7 @@ package dev.millrace.verify.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.model.MissingField;
 import dev.millrace.verify.Difference;
 import dev.millrace.verify.Place;
 import dev.millrace.verify.RepairObstacle;
@@ -63,7 +64,15 @@ class CollectionAuditTest {
             Optional.of(RepairObstacle.Kind.SHARED_ID));
     return NEW.advanced(
             new Pass(
-                new Place.Rows("x"), new Tally(1, 2, 3, 4, 5, 6, Map.of("$date", 7L, "a.b", 8L))),
+                new Place.Rows("x"),
+                new Tally(
+                    1,
+                    2,
+                    3,
+                    4,
+                    5,
+                    6,
+                    Map.of(MissingField.of("$date"), 7L, MissingField.of("a.b"), 8L))),
             List.of(row),
             new Room(1, 1))
         .afterRepair(List.of(row))
@@ -85,6 +94,27 @@ class CollectionAuditTest {
     for (BsonValue id : ids.getArray("ids")) {
       assertThat(AuditJson.read(AuditJson.write(with(id)))).contains(with(id));
     }
+  }
+
+  /** Release 1.3.0 has written this text. The field's path ends with the mark of a cause. */
+  @Test
+  void readsAndWritesTheCausesOfMissingValues() {
+    String stored =
+        """
+        {"format": {"$numberInt": "1"}, "identity": "fd8d3c7f-246a-420f-8ff1-b841ad8bbb0c/6B3CF18400000005.0.0", \
+        "urgency": "NONE", "differences": [], "repaired": [], "last": {"documents": {"$numberLong": "3"}, \
+        "rows": {"$numberLong": "2"}, "undecided": {"$numberLong": "0"}, "dead_letters": {"$numberLong": "1"}, \
+        "unlisted_stale": {"$numberLong": "0"}, "unlisted_extra": {"$numberLong": "0"}, \
+        "missing_values": [{"field": "state.\\\\:", "count": {"$numberLong": "1"}}], \
+        "noted": {"rejected": ["2"], "lacking": ["1"], "has_all_lacking": true}, \
+        "ended": {"$date": {"$numberLong": "1799156110247"}}}}\
+        """;
+
+    CollectionAudit audit = AuditJson.read(stored).orElseThrow();
+
+    assertThat(audit.last().orElseThrow().tally().missingValues())
+        .containsOnlyKeys(MissingField.Cause.NOT_CONVERTIBLE.in("state"));
+    assertThat(AuditJson.write(audit)).isEqualTo(stored);
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.millrace.verify.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.verify.Place;
 import dev.millrace.verify.audit.CollectionAudit.Pass;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** A review may lower a count only if the noted rows explain all of it. */
 class NotedRowsTest {
-  private static final Map<String, Long> ONE = Map.of("n", 1L);
+  private static final Map<MissingField, Long> ONE = Map.of(MissingField.of("n"), 1L);
 
   private static CollectionAudit after(Tally tally) {
     return CollectionAudit.unknown("uuid/1", Urgency.NONE)

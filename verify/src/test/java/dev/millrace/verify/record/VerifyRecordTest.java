@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Generation;
+import dev.millrace.model.MissingField;
+import dev.millrace.model.MissingField.Cause;
 import dev.millrace.model.Namespace;
-import dev.millrace.table.MissingValues;
 import dev.millrace.verify.Difference;
 import dev.millrace.verify.Differing;
 import dev.millrace.verify.Findings;
@@ -26,7 +27,8 @@ class VerifyRecordTest {
   private static final Namespace ORDERS = new Namespace("shop", "orders");
   private static final Namespace USERS = new Namespace("shop", "users");
 
-  private static VerifyRecord comparison(Namespace name, int rows, Map<String, Long> missing) {
+  private static VerifyRecord comparison(
+      Namespace name, int rows, Map<MissingField, Long> missing) {
     return recordOf(findings(name, rows, missing, true));
   }
 
@@ -37,7 +39,7 @@ class VerifyRecordTest {
   }
 
   private static Findings findings(
-      Namespace name, int rows, Map<String, Long> missing, boolean isComplete) {
+      Namespace name, int rows, Map<MissingField, Long> missing, boolean isComplete) {
     Map<RowId, Differing> differing = new LinkedHashMap<>();
     for (int id = 0; id < rows; id++) {
       differing.put(
@@ -68,7 +70,8 @@ class VerifyRecordTest {
 
   @Test
   void rowsThatCannotBeCheckedAgainCountUntilANewSnapshot() {
-    VerifyRecord found = comparison(ORDERS, 1_000, Map.of("zip", 1L)).after(filledBy("first"));
+    VerifyRecord found =
+        comparison(ORDERS, 1_000, Map.of(MissingField.of("zip"), 1L)).after(filledBy("first"));
     long noted = found.notedRows().size();
     assertThat(noted).isBetween(1L, 999L);
 
@@ -81,10 +84,16 @@ class VerifyRecordTest {
   @Test
   void keepsOnlyTheMissingValuesThatTheTargetDoesNotCount() {
     VerifyRecord found =
-        comparison(ORDERS, 0, Map.of(MissingValues.ofRightType("total"), 2L, "zip", 5L));
+        comparison(ORDERS, 0, Map.of(Cause.RIGHT_TYPE.in("total"), 2L, MissingField.of("zip"), 5L));
 
-    assertThat(found.withoutCounted(Map.of(ORDERS, Map.of("total", 2L, "zip", 1L))).collections())
-        .hasEntrySatisfying(ORDERS, it -> assertThat(it.missingValues()).containsOnlyKeys("zip"));
+    assertThat(
+            found
+                .withoutCounted(
+                    Map.of(
+                        ORDERS, Map.of(MissingField.of("total"), 2L, MissingField.of("zip"), 1L)))
+                .collections())
+        .hasEntrySatisfying(
+            ORDERS, it -> assertThat(it.missingValues()).containsOnlyKeys(MissingField.of("zip")));
   }
 
   @Test
@@ -106,15 +115,34 @@ class VerifyRecordTest {
         """;
 
     assertThat(VerifyRecordJson.read(stored))
-        .contains(comparison(ORDERS, 1, Map.of("$date", 2L)).after(filledBy("first")));
+        .contains(
+            comparison(ORDERS, 1, Map.of(MissingField.of("$date"), 2L)).after(filledBy("first")));
     assertThat(VerifyRecordJson.read(stored.replaceFirst("\"1\"", "\"2\""))).isEmpty();
+  }
+
+  /** Release 1.3.0 stores the cause as a suffix of the field's path. */
+  @Test
+  void readsAndWritesTheCausesOfMissingValues() {
+    String stored =
+        """
+        {"format": {"$numberInt": "1"}, "collections": [{"name": "shop.orders", "whole": true, \
+        "missing_values": [["a-b", {"$numberLong": "1"}], ["a.\\\\!", {"$numberLong": "2"}]]}]}\
+        """;
+
+    VerifyRecord found = VerifyRecordJson.read(stored).orElseThrow();
+
+    assertThat(found)
+        .isEqualTo(
+            comparison(
+                ORDERS, 0, Map.of(MissingField.of("a-b"), 1L, Cause.RIGHT_TYPE.in("a"), 2L)));
+    assertThat(VerifyRecordJson.write(found)).isEqualTo(stored);
   }
 
   @Test
   void readsWhatItWritesAndSurvivesDamage() {
     BsonDocument id = BsonDocument.parse("{a: {$date: 5}, b: [{$numberLong: '1'}, 'ä\\n']}");
     VerifyRecord found =
-        comparison(ORDERS, 305, Map.of("zip", 1L))
+        comparison(ORDERS, 305, Map.of(MissingField.of("zip"), 1L))
             .then(VerifyRecord.ofRows(Map.of(new RowId(USERS, "\"k\""), id)));
     String text = VerifyRecordJson.write(found);
     assertThat(VerifyRecordJson.read(text)).contains(found);

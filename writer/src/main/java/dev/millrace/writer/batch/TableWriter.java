@@ -3,6 +3,7 @@ package dev.millrace.writer.batch;
 import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.owner.internal.FilledTable;
 import dev.millrace.owner.internal.OwnerStore;
 import dev.millrace.owner.internal.OwningSink;
@@ -90,7 +91,7 @@ public abstract class TableWriter implements Sink, RecoveringSink, SweepingSink,
 
   /** Returns the suspended collections, each with the reason. */
   @Override
-  public final Map<Namespace, String> suspended() {
+  public final Map<Namespace, Reason> suspended() {
     return books().suspensions().reasons();
   }
 

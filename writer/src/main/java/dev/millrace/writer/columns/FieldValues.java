@@ -1,12 +1,12 @@
 package dev.millrace.writer.columns;
 
-import dev.millrace.internal.MissingField.Cause;
 import dev.millrace.internal.Unlisted;
 import dev.millrace.json.JsonBuffer;
+import dev.millrace.model.MissingField;
+import dev.millrace.model.MissingField.Cause;
 import dev.millrace.table.Cell;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.FieldRules;
-import dev.millrace.table.MissingValues;
 import dev.millrace.table.Utf8Text;
 import dev.millrace.table.internal.FlattenedObject;
 import dev.millrace.table.internal.NullValue;
@@ -110,15 +110,12 @@ public final class FieldValues {
       this(stored, mismatches, Map.of());
     }
 
-    /**
-     * Returns the fields that did not fit, each with the mark of its cause, as {@link
-     * MissingValues} counts them.
-     */
-    public List<String> missingFields() {
+    /** Returns the fields that did not fit, each with its cause. */
+    public List<MissingField> missingFields() {
       return mismatches == null
           ? List.of()
           : fieldNames(mismatches).stream()
-              .map(it -> causes.getOrDefault(it, Cause.OTHER_TYPE).keyOf(it))
+              .map(it -> causes.getOrDefault(it, Cause.OTHER_TYPE).in(it))
               .toList();
     }
   }

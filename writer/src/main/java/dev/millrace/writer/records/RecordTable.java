@@ -1,6 +1,7 @@
 package dev.millrace.writer.records;
 
 import dev.millrace.model.Failure;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.Row;
 import dev.millrace.table.RowKey;
@@ -153,6 +154,11 @@ final class RecordTable {
      */
     @Override
     public List<String> reportMissingValues(String key, List<String> fields) {
+      return List.of();
+    }
+
+    @Override
+    public List<MissingField> reportMissingFields(String key, List<MissingField> fields) {
       return List.of();
     }
   }

@@ -223,7 +223,7 @@ public final class RowRecords implements Records, RemovableRecords {
         suspension == null
             ? null
             : about(pipeline, collection)
-                .append("reason", new BsonString(suspension.reason()))
+                .append("reason", new BsonString(suspension.reason().encoded()))
                 .append("cluster_time", new BsonString(suspension.place())));
   }
 

@@ -1,6 +1,7 @@
 package dev.millrace.writer.rows;
 
 import dev.millrace.internal.Unlisted;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.MissingValues;
 import dev.millrace.writer.storage.RowBatch;
@@ -30,9 +31,9 @@ public final class MissingValueCounts {
    * was recorded for the row's previous write.
    *
    * @return the fields that have a missing value for the first time in this collection, so that the
-   *     caller of {@link RowBatch#reportMissingValues} warns only once about each field
+   *     caller of {@link RowBatch#reportMissingFields} warns only once about each field
    */
-  List<String> written(Namespace collection, String key, List<String> fields) {
+  List<MissingField> written(Namespace collection, String key, List<MissingField> fields) {
     total.addAndGet(fields.size());
     byField.replace(collection, key, fields);
     return fields.stream().filter(it -> reportedFields.add(collection, it, 1)).toList();
@@ -44,7 +45,7 @@ public final class MissingValueCounts {
     reportedFields.forget(collection);
   }
 
-  public Map<Namespace, Map<String, Long>> byField() {
+  public Map<Namespace, Map<MissingField, Long>> byField() {
     return byField.counts();
   }
 

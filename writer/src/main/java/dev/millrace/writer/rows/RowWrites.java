@@ -6,6 +6,7 @@ import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.Row;
 import dev.millrace.writer.storage.Blame;
@@ -235,6 +236,13 @@ public final class RowWrites {
 
     @Override
     public List<String> reportMissingValues(String key, List<String> fields) {
+      return reportMissingFields(key, fields.stream().map(MissingField::of).toList()).stream()
+          .map(MissingField::path)
+          .toList();
+    }
+
+    @Override
+    public List<MissingField> reportMissingFields(String key, List<MissingField> fields) {
       return missingValues.written(collection, key, fields);
     }
   }

@@ -1,5 +1,7 @@
 package dev.millrace.writer.storage;
 
+import dev.millrace.internal.Internal;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.Row;
 import java.util.List;
@@ -66,4 +68,8 @@ public interface RowBatch {
    *     log a warning about them
    */
   List<String> reportMissingValues(String key, List<String> fields);
+
+  /** As {@link #reportMissingValues}, for a storage that knows why the values are missing. */
+  @Internal
+  List<MissingField> reportMissingFields(String key, List<MissingField> fields);
 }

@@ -39,7 +39,8 @@ public record TableTime(Kind kind, long time) {
   public static Optional<TableTime> of(CollectionCopy copy, Position position) {
     return switch (copy.status()) {
       case DONE -> Optional.of(afterSnapshot(copy, position));
-      case PENDING, UNREADABLE -> Optional.of(beforeSnapshotEnds(copy, position));
+      case PENDING, UNREADABLE, FILTER_HELD, PRIVATE_HELD, REPLACED ->
+          Optional.of(beforeSnapshotEnds(copy, position));
       case NOT_COPYABLE, LEFT -> Optional.empty();
     };
   }

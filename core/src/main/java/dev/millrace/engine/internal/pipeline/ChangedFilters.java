@@ -81,7 +81,8 @@ final class ChangedFilters {
       case NOT_COPYABLE -> false;
       // No checkpoint records the filter with which such rows were written.
       case LEFT -> history.stored().isEmpty() || history.hasOtherScope();
-      case PENDING, UNREADABLE, DONE -> hasOtherFilter.test(name);
+      case PENDING, UNREADABLE, FILTER_HELD, PRIVATE_HELD, REPLACED, DONE ->
+          hasOtherFilter.test(name);
     };
   }
 

@@ -8,6 +8,7 @@ import dev.millrace.model.Event;
 import dev.millrace.model.Generation;
 import dev.millrace.model.KeyRange;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.source.CopySource.Entry;
 import java.util.List;
 import java.util.UUID;
@@ -254,7 +255,7 @@ final class CatalogEvents {
             generationOf(event),
             Status.PENDING,
             it.copy().replaces(),
-            "",
+            Reason.NONE,
             List.of(KeyRange.ALL),
             0,
             it.copy().estimated());

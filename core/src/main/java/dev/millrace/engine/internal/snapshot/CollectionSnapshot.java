@@ -1,6 +1,5 @@
 package dev.millrace.engine.internal.snapshot;
 
-import dev.millrace.internal.Reason;
 import dev.millrace.internal.memory.MemoryShare;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
@@ -87,8 +86,7 @@ final class CollectionSnapshot {
 
   /** Whether {@link HeldCollections} keeps the snapshot from beginning. */
   boolean isHeldForPrivacy() {
-    return copy.status() == CollectionCopy.Status.UNREADABLE
-        && Reason.decode(copy.reason()).is(Reason.Kind.PRIVATE_HELD);
+    return copy.status() == CollectionCopy.Status.PRIVATE_HELD;
   }
 
   /** Whether the snapshot must not begin, because of a changed filter or of private values. */

@@ -1,6 +1,5 @@
 package dev.millrace.engine.internal.snapshot;
 
-import dev.millrace.internal.Blockage;
 import dev.millrace.model.Change;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy.Status;
@@ -229,9 +228,9 @@ final class CommitPoints {
     }
     Map<String, List<String>> blocked = new TreeMap<>();
     for (CollectionSnapshot each : progress.pending()) {
-      if (each.copy().status() == Status.UNREADABLE) {
+      if (each.copy().status().isBlocked()) {
         blocked
-            .computeIfAbsent(Blockage.of(each.copy().reason()).heading(), any -> new ArrayList<>())
+            .computeIfAbsent(heading(each.copy().status()), any -> new ArrayList<>())
             .add(each.namespace + " (" + each.copy().reason() + ")");
       }
     }
@@ -257,5 +256,15 @@ final class CommitPoints {
       return "the snapshot of " + (pending == 1 ? "one collection" : pending + " collections");
     }
     return progress.isConsistent() ? "" : "the change stream to reach the time of the snapshot";
+  }
+
+  /** The words before a list of collections whose snapshots are blocked in this way. */
+  private static String heading(Status blocked) {
+    return switch (blocked) {
+      case FILTER_HELD -> "collections whose changed filter matches no document";
+      case PRIVATE_HELD -> "collections that would show private values";
+      case REPLACED -> "collections that are replaced too often";
+      default -> "collections that Millrace may not read";
+    };
   }
 }

@@ -1,13 +1,12 @@
 package dev.millrace.engine.internal.snapshot;
 
 import dev.millrace.engine.internal.snapshot.ReadRequests.Request;
-import dev.millrace.internal.Reason;
 import dev.millrace.internal.advice.Shell;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Change;
 import dev.millrace.model.CollectionCopy;
-import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.model.internal.FilterCheck;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Chunk;
@@ -176,13 +175,13 @@ final class FilterGuard {
       }
       case Outcome.Gone(long time) -> it.markMissing(time);
       case Outcome.Refused(String reason) when checkOf(it) == FilterCheck.PENDING ->
-          update(it, it.copy().withStatus(Status.UNREADABLE, reason));
+          update(it, it.copy().blockedBy(Reason.other(reason)));
       default -> {}
     }
   }
 
   private void report(CollectionSnapshot it) {
-    if (reported.add(it.namespace) || it.copy().status() != Status.UNREADABLE) {
+    if (reported.add(it.namespace) || !it.copy().status().isBlocked()) {
       Warning warning =
           Warning.of(
                   "MR-FILTER-HELD",
@@ -194,7 +193,7 @@ final class FilterGuard {
               .risk(Warning.Risk.DELETES);
       warning.log(FilterGuard.class);
       Reason reason = Reason.Kind.FILTER_HELD.with(warning.message().toString());
-      update(it, it.copy().withStatus(Status.UNREADABLE, reason.encoded()));
+      update(it, it.copy().blockedBy(reason));
     }
   }
 

@@ -1,13 +1,12 @@
 package dev.millrace.engine.internal.snapshot;
 
 import dev.millrace.checkpoint.internal.scope.FormerNames;
-import dev.millrace.internal.Reason;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
-import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.source.CopySource.Listing;
 import dev.millrace.source.internal.holds.Holds;
 import java.util.HashSet;
@@ -114,8 +113,8 @@ final class HeldCollections {
       catalog.suspend(name);
       CollectionSnapshot it = progress.find(name);
       if (it != null) {
-        String reason = Reason.Kind.PRIVATE_HELD.with(hold.message().toString()).encoded();
-        it.update(it.copy().withStatus(Status.UNREADABLE, reason));
+        Reason reason = Reason.Kind.PRIVATE_HELD.with(hold.message().toString());
+        it.update(it.copy().blockedBy(reason));
         progress.changed();
         marked.add(name);
       }

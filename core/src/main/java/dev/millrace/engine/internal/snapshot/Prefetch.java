@@ -8,6 +8,7 @@ import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Entry;
 import dev.millrace.source.CopySource.Outcome;
@@ -173,7 +174,7 @@ final class Prefetch {
         range.readAll = rows.complete();
         range.inexact = false;
         collection.adaptChunkSize(rows.count(), rows.bytes());
-        setStatus(collection, Status.PENDING, "");
+        setStatus(collection, Status.PENDING, Reason.NONE);
       }
       case Outcome.NotAtThatTime no -> {
         range.rewind();
@@ -192,12 +193,12 @@ final class Prefetch {
       case Outcome.Refused refused -> {
         collection.cancelWindows();
         delay(collection, TRY_UNREADABLE_EVERY);
-        setStatus(collection, Status.UNREADABLE, refused.reason());
+        setStatus(collection, Status.UNREADABLE, Reason.other(refused.reason()));
       }
     }
   }
 
-  private void setStatus(CollectionSnapshot collection, Status status, String reason) {
+  private void setStatus(CollectionSnapshot collection, Status status, Reason reason) {
     CollectionCopy copy = collection.copy();
     if (copy.isPending() && (copy.status() != status || !copy.reason().equals(reason))) {
       collection.update(copy.withStatus(status, reason));

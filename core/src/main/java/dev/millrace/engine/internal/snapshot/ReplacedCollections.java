@@ -1,8 +1,8 @@
 package dev.millrace.engine.internal.snapshot;
 
-import dev.millrace.internal.Reason;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
@@ -14,11 +14,9 @@ import java.util.UUID;
  * waiting for it.
  */
 final class ReplacedCollections {
-  static final String REASON =
-      Reason.Kind.REPLACED
-          .with(
-              "for example by $out, more often than Millrace can read it. Replace it less often, update it with $merge, raise `scan_limit`, or exclude it")
-          .encoded();
+  static final Reason REASON =
+      Reason.Kind.REPLACED.with(
+          "for example by $out, more often than Millrace can read it. Replace it less often, update it with $merge, raise `scan_limit`, or exclude it");
 
   private static final int REPORTED_AFTER = 3;
 

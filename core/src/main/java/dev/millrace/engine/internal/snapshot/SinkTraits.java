@@ -2,6 +2,7 @@ package dev.millrace.engine.internal.snapshot;
 
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
+import dev.millrace.model.Reason;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.internal.KeptRows;
 import java.util.HashMap;
@@ -77,7 +78,7 @@ public final class SinkTraits {
     return sink.needsEmptyCollections();
   }
 
-  Map<Namespace, String> suspended() {
+  Map<Namespace, Reason> suspended() {
     return sink.suspended();
   }
 

@@ -1,7 +1,6 @@
 package dev.millrace.engine.internal.snapshot;
 
 import dev.millrace.engine.internal.snapshot.CollectionSnapshot.Presence;
-import dev.millrace.internal.Reason;
 import dev.millrace.internal.advice.SkippedViews;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.ClusterTime;
@@ -9,6 +8,7 @@ import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.model.Recovery;
 import dev.millrace.source.CopySource.Entry;
 import dev.millrace.source.CopySource.Listing;
@@ -46,10 +46,11 @@ import java.util.stream.Stream;
  * again()} returns that state.
  */
 final class SnapshotCatalog {
-  static final String NO_STREAM =
-      "a view or a time-series collection; to copy a view, "
-          + SkippedViews.CURE
-          + ". A time series needs --scan";
+  static final Reason NO_STREAM =
+      Reason.other(
+          "a view or a time-series collection; to copy a view, "
+              + SkippedViews.CURE
+              + ". A time series needs --scan");
 
   private final SnapshotContext context;
   private final SnapshotProgress progress;
@@ -182,7 +183,7 @@ final class SnapshotCatalog {
     }
   }
 
-  void markNotCopyable(Namespace name, String reason) {
+  void markNotCopyable(Namespace name, Reason reason) {
     CollectionSnapshot it = progress.find(name);
     if (it != null && (it.copy().isPending() || it.copy().status() == Status.LEFT)) {
       // The name cannot be copied any more, but the target may still have rows of a former
@@ -297,9 +298,7 @@ final class SnapshotCatalog {
    */
   private boolean mayHaveRowsOfView(CollectionSnapshot it) {
     return it.copy().generation().equals(Generation.NONE)
-        || Reason.decode(context.suspended().reason(it.namespace))
-            .root()
-            .is(Reason.Kind.SWEEP_REFUSED);
+        || context.suspended().reason(it.namespace).root().is(Reason.Kind.SWEEP_REFUSED);
   }
 
   /**

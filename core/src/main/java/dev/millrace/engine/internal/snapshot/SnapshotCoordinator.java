@@ -12,6 +12,7 @@ import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.source.internal.holds.Holds;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -341,16 +342,16 @@ public final class SnapshotCoordinator {
   private CopyView.Collection shown(CollectionSnapshot it, @Nullable CollectionCopy delivered) {
     CollectionCopy copy =
         replaced.isBlocked(it.namespace, viewUpdatedAt)
-            ? it.copy().withStatus(Status.UNREADABLE, ReplacedCollections.REASON)
+            ? it.copy().blockedBy(ReplacedCollections.REASON)
             : it.copy();
     CollectionCopy readable =
         delivered != null && delivered.generation().equals(copy.generation()) ? delivered : null;
     boolean done = readable != null && readable.status() == Status.DONE;
-    String suspended = context.suspended().reason(it.namespace);
-    String reason =
+    Reason suspended = context.suspended().reason(it.namespace);
+    Reason reason =
         copy.recovery().gap() == null
             ? copy.reason()
-            : "catching up on the changes that it missed while suspended";
+            : Reason.other("catching up on the changes that it missed while suspended");
     return new CopyView.Collection(
         it.namespace,
         copy.status() == Status.DONE && !done ? Status.PENDING : copy.status(),

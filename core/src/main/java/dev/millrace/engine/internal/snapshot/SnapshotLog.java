@@ -1,13 +1,13 @@
 package dev.millrace.engine.internal.snapshot;
 
 import dev.millrace.engine.CopyPlan;
-import dev.millrace.internal.Reason;
 import dev.millrace.internal.advice.SkippedViews;
 import dev.millrace.internal.log.CodedLog;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.source.CopySource.Entry;
 import dev.millrace.source.CopySource.Listing;
 import java.util.ArrayList;
@@ -106,10 +106,10 @@ public final class SnapshotLog {
                 .advice(
                     "Check its name{}", endsAfterSnapshot() ? "" : ", unless it is created later")
                 .log(SnapshotLog.class);
-          } else if (entry instanceof Entry.NotCopyable(String reason)
-              && Reason.decode(reason).is(Reason.Kind.VIEW)) {
+          } else if (entry instanceof Entry.NotCopyable(Reason reason)
+              && reason.is(Reason.Kind.VIEW)) {
             views.add(name);
-          } else if (entry instanceof Entry.NotCopyable(String reason)) {
+          } else if (entry instanceof Entry.NotCopyable(Reason reason)) {
             Warning.of(
                     "MR-SOURCE-NO-STREAM",
                     "pipeline {} leaves out {collection} ({})",

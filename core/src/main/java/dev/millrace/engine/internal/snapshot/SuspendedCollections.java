@@ -5,6 +5,7 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.model.Recovery.Gap;
 import dev.millrace.sink.internal.Bookmark;
 import java.util.HashMap;
@@ -46,7 +47,7 @@ final class SuspendedCollections {
   private final Map<Namespace, State> states = new TreeMap<>();
 
   /** The suspended collections and the reasons, as of the last acknowledged batch. */
-  private Map<Namespace, String> reportedReasons;
+  private Map<Namespace, Reason> reportedReasons;
 
   private Map<Namespace, String> bookmarks;
 
@@ -301,7 +302,7 @@ final class SuspendedCollections {
   }
 
   /** The cause of a suspension and its remedy; empty if the collection is not suspended. */
-  String reason(Namespace name) {
-    return reportedReasons.getOrDefault(name, "");
+  Reason reason(Namespace name) {
+    return reportedReasons.getOrDefault(name, Reason.NONE);
   }
 }

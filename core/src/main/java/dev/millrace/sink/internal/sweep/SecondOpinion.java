@@ -1,6 +1,5 @@
 package dev.millrace.sink.internal.sweep;
 
-import dev.millrace.internal.Reason;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
@@ -8,6 +7,7 @@ import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.source.CopySource;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -198,8 +198,7 @@ public final class SecondOpinion implements SweepCheck, AutoCloseable {
             .advice(
                 "Millrace takes another snapshot; if that is refused too, run `millrace explain SWEEP-REFUSED`");
     warning.log(SecondOpinion.class);
-    return new Verdict.Refused(
-        Reason.Kind.SWEEP_REFUSED.with(warning.message().toString()).encoded());
+    return new Verdict.Refused(Reason.Kind.SWEEP_REFUSED.with(warning.message().toString()));
   }
 
   private synchronized CopySource source(Checkpoint checkpoint) {

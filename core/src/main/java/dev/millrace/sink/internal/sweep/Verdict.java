@@ -1,5 +1,6 @@
 package dev.millrace.sink.internal.sweep;
 
+import dev.millrace.model.Reason;
 import java.util.Set;
 
 /** Which of its stale rows a sweep may delete. */
@@ -17,5 +18,5 @@ public sealed interface Verdict {
    * The sweep must delete nothing. The target suspends the collection with this reason, so that the
    * engine takes another snapshot.
    */
-  record Refused(String reason) implements Verdict {}
+  record Refused(Reason reason) implements Verdict {}
 }

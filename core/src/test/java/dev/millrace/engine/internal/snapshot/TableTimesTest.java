@@ -12,6 +12,7 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
+import dev.millrace.model.Reason;
 import dev.millrace.model.Recovery;
 import dev.millrace.model.Term;
 import dev.millrace.sink.internal.Bookmark;
@@ -53,7 +54,8 @@ class TableTimesTest {
     beginAgain(40);
     store(45);
     beginAgain(50);
-    progress.become(ORDERS, copy().withStatus(CollectionCopy.Status.UNREADABLE, "denied"));
+    progress.become(
+        ORDERS, copy().withStatus(CollectionCopy.Status.UNREADABLE, Reason.other("denied")));
 
     assertThat(store(60)).isEqualTo(behind(time(30)));
   }

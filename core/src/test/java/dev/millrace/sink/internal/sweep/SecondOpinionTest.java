@@ -47,7 +47,7 @@ class SecondOpinionTest {
   private static void assertRefused(Verdict verdict, String... words) {
     assertThat(verdict)
         .isInstanceOfSatisfying(
-            Verdict.Refused.class, it -> assertThat(it.reason()).contains(words));
+            Verdict.Refused.class, it -> assertThat(it.reason()).asString().contains(words));
   }
 
   @Test

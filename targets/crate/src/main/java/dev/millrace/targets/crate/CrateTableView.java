@@ -2,6 +2,7 @@ package dev.millrace.targets.crate;
 
 import dev.millrace.json.BsonBytes;
 import dev.millrace.json.JsonBuffer;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.targets.crate.tables.RowReader;
@@ -49,7 +50,7 @@ final class CrateTableView extends StorageView {
 
   /** Returns the fields that the document's row lacked in the last call of {@link #rows}. */
   @Override
-  public List<String> missingValues(Namespace namespace, RawValue document) {
+  public List<MissingField> missingValues(Namespace namespace, RawValue document) {
     byte[] bson = document.bytes();
     int at = BsonBytes.findField(bson, document.offset(), ID);
     if (at < 0) {

@@ -3,6 +3,7 @@ package dev.millrace.targets.crate;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Change;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.sink.Sink;
@@ -34,6 +35,9 @@ abstract class ColumnsFixture extends CrateFixture {
 
   JsonMode mode = JsonMode.RELAXED;
   final Map<String, BsonDocument> documents = new HashMap<>();
+  final List<MissingField> missing = new ArrayList<>();
+
+  /** The paths of {@link #missing}. */
   final List<String> lacking = new ArrayList<>();
 
   void create(String fields, String further) {
@@ -67,7 +71,10 @@ abstract class ColumnsFixture extends CrateFixture {
           (key, row, version) -> {
             JsonBuffer out = new JsonBuffer();
             view.spell(ORDERS, RawValue.of(documents.get(key)), out);
-            lacking.addAll(view.missingValues(ORDERS, RawValue.of(documents.get(key))));
+            for (MissingField field : view.missingValues(ORDERS, RawValue.of(documents.get(key)))) {
+              missing.add(field);
+              lacking.add(field.path());
+            }
             JsonNode expected = EXACT.readTree(out.toByteArray());
             if (SameValue.of(expected, EXACT.readTree(row))) {
               differing.remove(key);

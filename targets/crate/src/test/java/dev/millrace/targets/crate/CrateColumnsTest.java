@@ -3,10 +3,11 @@ package dev.millrace.targets.crate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.json.JsonMode;
+import dev.millrace.model.MissingField;
+import dev.millrace.model.MissingField.Cause;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
 import dev.millrace.table.ColumnType;
-import dev.millrace.table.MissingValues;
 import dev.millrace.table.TableName;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;
@@ -61,9 +62,11 @@ class CrateColumnsTest extends ColumnsFixture {
     assertThat(select("data['a%2Eb']")).endsWith("1.0");
     assertThat(select("data_misfit IS NULL")).containsExactly("true", "false", "false");
     assertThat(differingRows()).isEmpty();
-    assertThat(lacking)
-        .containsExactly("items.price", "n", MissingValues.ofRightType("nan"), "rough", "small");
-    assertThat(sink.missingValues().get(ORDERS)).containsOnlyKeys(lacking);
+    assertThat(lacking).containsExactly("items.price", "n", "nan", "rough", "small");
+    assertThat(missing)
+        .filteredOn(it -> it.cause() != Cause.OTHER_TYPE)
+        .containsExactly(Cause.RIGHT_TYPE.in("nan"));
+    assertThat(sink.missingValues().get(ORDERS)).containsOnlyKeys(missing);
     assertThat(sink.mismatches()).isEqualTo(5);
 
     crate.run("UPDATE %s SET data['taken'] = 6 WHERE oid = '1'".formatted(table(ORDERS)));
@@ -91,11 +94,12 @@ class CrateColumnsTest extends ColumnsFixture {
     write(sink, document.replace("?", "1"), document.replace("?", "'x'"));
     assertThat(differingRows()).isEmpty();
     assertThat(lacking).containsExactly("a\\.b", "c%2Ed", "event.$os", "items.e[0]");
-    assertThat(sink.missingValues().get(ORDERS)).containsOnlyKeys(lacking);
+    assertThat(sink.missingValues().get(ORDERS)).containsOnlyKeys(missing);
 
     Map<String, ColumnType> types = new HashMap<>();
     lacking.forEach(field -> types.put(field, ColumnType.TEXT));
     lacking.clear();
+    missing.clear();
     upgrade(crate.config(), Map.of(ORDERS, types), 100);
     assertThat(differingRows()).isEmpty();
     assertThat(lacking).isEmpty();
@@ -112,7 +116,7 @@ class CrateColumnsTest extends ColumnsFixture {
     assertThat(differingRows()).isEmpty();
     assertThat(lacking)
         .isEqualTo(crate.version().isBefore(5, 10) ? List.of("", "items.") : List.of(".f"));
-    assertThat(sink.missingValues().get(ORDERS)).containsOnlyKeys(lacking);
+    assertThat(sink.missingValues().get(ORDERS)).containsOnlyKeys(missing);
   }
 
   @Test
@@ -221,11 +225,11 @@ class CrateColumnsTest extends ColumnsFixture {
         "{_id: 2, 'a.b': 3.5}",
         "{_id: 3, 'a.b': 'x', 'a%2Eb': 4}");
     assertThat(select("data['a%2Eb']")).containsExactly("1", "null", "4");
-    assertThat(sink.missingValues().get(ORDERS)).isEqualTo(Map.of("a\\.b", 3L));
+    assertThat(sink.missingValues().get(ORDERS)).isEqualTo(Map.of(MissingField.of("a\\.b"), 3L));
     write(sink, "{_id: 2, 'a.b': 3.5}");
     assertThat(sink.missingValues().get(ORDERS))
         .as("after a second write")
-        .isEqualTo(Map.of("a\\.b", 3L));
+        .isEqualTo(Map.of(MissingField.of("a\\.b"), 3L));
 
     upgrade(crate.config(), false, 1);
     assertThat(select("data['a%2Eb__millrace_upgrade']")).containsExactly("1.0", "3.5", "4.0");

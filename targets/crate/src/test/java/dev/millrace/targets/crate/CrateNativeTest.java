@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import dev.millrace.json.JsonMode;
 import dev.millrace.lab.EdgeValues;
 import dev.millrace.model.Finding;
+import dev.millrace.model.MissingField.Cause;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.sink.Sink;
 import dev.millrace.table.ColumnType;
-import dev.millrace.table.MissingValues;
 import dev.millrace.table.TableUpgrade;
 import java.util.ArrayList;
 import java.util.List;
@@ -131,7 +131,7 @@ class CrateNativeTest extends ColumnsFixture {
             it -> assertThat(it).contains(exact),
             it -> assertThat(it).contains("NaN"));
     assertThat(differingRows()).isEmpty();
-    assertThat(lacking).containsExactly(MissingValues.ofRightType("net"));
+    assertThat(missing).containsExactly(Cause.RIGHT_TYPE.in("net"));
     documents.put(
         "2", json("{_id: 2, net: NumberDecimal('%s')}".formatted(exact.replace("227", "228"))));
     assertThat(differingRows()).containsExactly("2");

@@ -5,6 +5,7 @@ import dev.millrace.json.JsonBuffer;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.owner.internal.SeizingSink;
@@ -231,7 +232,7 @@ final class IcebergSink extends TableWriter implements BufferingSink, SeizingSin
   }
 
   @Override
-  public Map<Namespace, Map<String, Long>> missingValues() {
+  public Map<Namespace, Map<MissingField, Long>> missingValues() {
     return writer.missingValues();
   }
 

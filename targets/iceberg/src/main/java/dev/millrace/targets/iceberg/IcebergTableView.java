@@ -3,6 +3,7 @@ package dev.millrace.targets.iceberg;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.JsonMode;
 import dev.millrace.json.MalformedBsonException;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.table.Cell;
@@ -220,16 +221,17 @@ final class IcebergTableView implements TableView {
   }
 
   @Override
-  public List<String> missingValues(Namespace namespace, RawValue document) {
+  public List<MissingField> missingValues(Namespace namespace, RawValue document) {
     FieldValues values = format(namespace).map(RowFormat::values).orElse(null);
     if (values == null) {
       return List.of();
     }
     List<Cell> cells = fields(namespace, document).cells();
-    List<String> paths = new ArrayList<>(values.of(cells).missingFields());
+    List<MissingField> missing = new ArrayList<>(values.of(cells).missingFields());
     FieldRules rules = settings.tables().columns().rules().of(namespace);
-    paths.addAll(ValuesAsText.paths(values, cells, rules, ""));
-    return paths;
+    ValuesAsText.paths(values, cells, rules, "")
+        .forEach(path -> missing.add(MissingField.of(path)));
+    return missing;
   }
 
   @Override

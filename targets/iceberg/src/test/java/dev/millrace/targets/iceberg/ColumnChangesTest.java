@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.RawValue;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.TableView;
@@ -179,7 +180,8 @@ class ColumnChangesTest extends LakeFixture {
     commit(put("{_id: 2, n: 9007199254740993}"), put("{_id: 3, n: 'text'}"));
     assertThat(column("n")).containsExactly(1e300, null, null);
     startWithoutSnapshot("");
-    assertThat(sink.sink().missingValues()).isEqualTo(Map.of(ORDERS, Map.of("n", 2L)));
+    assertThat(sink.sink().missingValues())
+        .isEqualTo(Map.of(ORDERS, Map.of(MissingField.of("n"), 2L)));
     commit(put("{_id: 2, n: 2}"), delete(3));
     assertThat(sink.sink().missingValues()).isEmpty();
   }
@@ -189,7 +191,8 @@ class ColumnChangesTest extends LakeFixture {
     start("");
     commit(put("{_id: 1, n: 1, price: 2}"));
     try (TableView view = new IcebergTableView(lake.target("").settings(), TestLake.PIPELINE)) {
-      assertThat(view.missingValues(ORDERS, bson("{_id: 1, n: 'text'}"))).containsExactly("n");
+      assertThat(view.missingValues(ORDERS, bson("{_id: 1, n: 'text'}")))
+          .containsExactly(MissingField.of("n"));
     }
   }
 

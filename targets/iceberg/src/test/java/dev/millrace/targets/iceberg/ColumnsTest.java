@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.model.Change;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.MissingField;
+import dev.millrace.model.MissingField.Cause;
 import dev.millrace.model.Namespace;
-import dev.millrace.table.MissingValues;
 import dev.millrace.targets.iceberg.table.Snapshots;
 import dev.millrace.testing.GuardsData;
 import java.io.IOException;
@@ -224,11 +225,11 @@ class ColumnsTest extends LakeFixture {
     commit(put("{_id: 1, s: 'a', ok: true}"));
     commit(put("{_id: 2, s: 'a\\u0000', ok: 'yes'}"));
     assertThat(sink.sink().missingValues().get(ORDERS))
-        .containsOnlyKeys("ok", MissingValues.ofRightType("s"));
+        .containsOnlyKeys(MissingField.of("ok"), Cause.RIGHT_TYPE.in("s"));
 
     start("");
     commit(put("{_id: 3, s: 'b\\u0000', ok: 'no'}"));
     assertThat(sink.sink().missingValues().get(ORDERS))
-        .containsOnlyKeys("ok", MissingValues.ofUnknownType("s"));
+        .containsOnlyKeys(MissingField.of("ok"), Cause.UNKNOWN_TYPE.in("s"));
   }
 }

@@ -3,6 +3,7 @@ package dev.millrace.targets.iceberg;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.model.Term;
 import dev.millrace.sink.Delivery;
 import dev.millrace.sink.Parcel;
@@ -84,7 +85,7 @@ record CommittingSink(IcebergSink sink) implements Sink, SweepingSink {
   }
 
   @Override
-  public Map<Namespace, String> suspended() {
+  public Map<Namespace, Reason> suspended() {
     return sink.suspended();
   }
 

@@ -168,7 +168,9 @@ class DroppedTablesTest extends LakeFixture {
     commit(put(ORDERS, 2, "new"));
 
     assertThat(lake.values("orders")).containsExactly("1 old");
-    assertThat(sink.suspended().get(ORDERS)).contains("another program has given it rows");
+    assertThat(sink.suspended().get(ORDERS))
+        .asString()
+        .contains("another program has given it rows");
   }
 
   @ParameterizedTest

@@ -56,7 +56,7 @@ class IcebergOwnersTest extends LakeFixture {
         SnapshotMarkers.reset(ORDERS, next),
         put(ORDERS, 2, "other"),
         SnapshotMarkers.swept(ORDERS, next));
-    assertThat(sink.suspended().get(ORDERS)).contains("belongs to pipeline production");
+    assertThat(sink.suspended().get(ORDERS)).asString().contains("belongs to pipeline production");
     assertThat(lake.values("orders")).containsExactly("1 owner");
   }
 
@@ -70,7 +70,7 @@ class IcebergOwnersTest extends LakeFixture {
 
     commit(put(ITEMS, 2, "other"));
     commit(source.rename(ITEMS, ORDERS));
-    assertThat(sink.suspended().get(ORDERS)).contains("belongs to pipeline production");
+    assertThat(sink.suspended().get(ORDERS)).asString().contains("belongs to pipeline production");
     assertThat(lake.values("orders")).containsExactly("1 owner");
     try (TableView view = lake.target(settings).tables(TestLake.PIPELINE).orElseThrow()) {
       assertThat(view.keys(ORDERS, null, 10)).isEmpty();
@@ -86,7 +86,7 @@ class IcebergOwnersTest extends LakeFixture {
     assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
     source.highWater();
     commit(SnapshotMarkers.reset(ORDERS, source.generation()));
-    assertThat(sink.suspended().get(ORDERS)).contains("belongs to pipeline shop");
+    assertThat(sink.suspended().get(ORDERS)).asString().contains("belongs to pipeline shop");
     commit(source.drop(ORDERS));
     assertThat(lake.values("orders")).containsExactly("2 other");
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.model.Change;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.targets.iceberg.storage.Unchecked;
 import dev.millrace.targets.iceberg.table.Snapshots;
@@ -91,7 +92,8 @@ class MaintenanceTest extends LakeFixture {
     commit();
     assertThat(sink.sink().missingValues())
         .containsOnlyKeys(collections)
-        .allSatisfy((collection, missing) -> assertThat(missing).isEqualTo(Map.of("n", 1L)));
+        .allSatisfy((collection, missing) ->
+            assertThat(missing).isEqualTo(Map.of(MissingField.of("n"), 1L)));
   }
 
   @Test

@@ -19,6 +19,7 @@ import dev.millrace.model.Generation;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
+import dev.millrace.model.Reason;
 import dev.millrace.model.Term;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Parcel;
@@ -191,7 +192,7 @@ class KafkaLoginTest {
   }
 
   /** Starts a sink for one batch, and returns the collections that are suspended after it. */
-  private Map<Namespace, String> deliver(KafkaTarget config, CopyState copy, Change... changes) {
+  private Map<Namespace, Reason> deliver(KafkaTarget config, CopyState copy, Change... changes) {
     try (Sink sink = config.open("test")) {
       sink.fence(new Term(1), Optional.empty());
       Parcel parcel = sink.newParcel();
@@ -234,6 +235,7 @@ class KafkaLoginTest {
     Generation early = source.generation();
     Change commit = new Change.Committed(new CommitPoint(source.time(), true, "", List.of()));
     assertThat(deliver(config, copy, insert(orders, 1), insert(items, 1), commit).get(orders))
+        .asString()
         .contains("--create --topic " + orders);
     Topics topics = new Topics(config);
     assertThat(topics.records(items.toString())).hasSize(1);

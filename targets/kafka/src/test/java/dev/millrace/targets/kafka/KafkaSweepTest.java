@@ -38,7 +38,7 @@ class KafkaSweepTest extends PipelineFixture {
 
     assertThat(keys(topic)).containsExactlyInAnyOrder("0", "1", "2");
     start();
-    assertThat(sink.suspended().get(users)).contains("MR-SWEEP-REFUSED", "_id 1");
+    assertThat(sink.suspended().get(users)).asString().contains("MR-SWEEP-REFUSED", "_id 1");
 
     deliver(SnapshotMarkers.swept(users, snapshotOf(0, 1)));
 

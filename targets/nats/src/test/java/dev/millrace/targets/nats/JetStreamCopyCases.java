@@ -14,6 +14,7 @@ import dev.millrace.model.KeyRange;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.model.RawValue;
+import dev.millrace.model.Reason;
 import dev.millrace.model.Term;
 import dev.millrace.sink.Parcel;
 import dev.millrace.targets.nats.stream.LeftoverRange;
@@ -158,7 +159,7 @@ public abstract class JetStreamCopyCases extends JetStreamFixture {
     CollectionCopy copy =
         CollectionCopy.pending(null, GENERATION, true)
             .withRanges(ranges, 12)
-            .withStatus(CollectionCopy.Status.UNREADABLE, "é \"why\"\n");
+            .withStatus(CollectionCopy.Status.UNREADABLE, Reason.other("é \"why\"\n"));
     CopyState state = state(5, Map.of(new Namespace("a", "b.$é"), copy));
     JetStreamSink sink = sink();
     sink.fence(FIRST, Optional.empty());

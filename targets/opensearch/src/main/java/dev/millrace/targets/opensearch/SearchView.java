@@ -7,6 +7,8 @@ import dev.millrace.internal.log.TableRemarks;
 import dev.millrace.json.BsonBytes;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.model.Failure;
+import dev.millrace.model.MissingField;
+import dev.millrace.model.MissingField.Cause;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.owner.internal.OwnerMessages;
@@ -45,7 +47,7 @@ final class SearchView extends StorageView implements TableRemarks {
   private final Map<Namespace, Boolean> usesHashes = new HashMap<>();
 
   /** Those of the last call of {@link #rows}, by key. */
-  private final Map<String, List<String>> missedFields = new HashMap<>();
+  private final Map<String, List<MissingField>> missedFields = new HashMap<>();
 
   SearchView(SearchTarget target, SearchStorage storage, String pipeline) {
     super(target, storage, pipeline);
@@ -80,11 +82,11 @@ final class SearchView extends StorageView implements TableRemarks {
         collection, it -> index(it).anyMatch(Index::rewritesDocuments));
   }
 
-  private String withCause(Namespace collection, String field) {
+  private MissingField withCause(Namespace collection, String field) {
     return mappings
         .computeIfAbsent(collection, it -> index(it).findFirst().map(Index::mapping))
         .map(it -> it.withCause(field))
-        .orElseGet(() -> MissingValues.ofIndex(field));
+        .orElseGet(() -> Cause.MAPPING.in(field));
   }
 
   private static byte[] hashed(String hash) {
@@ -126,15 +128,15 @@ final class SearchView extends StorageView implements TableRemarks {
   }
 
   @Override
-  public List<String> missingValues(Namespace collection, RawValue document) {
+  public List<MissingField> missingValues(Namespace collection, RawValue document) {
     RawValue id = missedFields.isEmpty() ? null : BsonBytes.valueAt(document, "_id");
     return id == null ? List.of() : missedFields.getOrDefault(key(id), List.of());
   }
 
   /** It refreshes the index, so a copy that has ended can be searched. */
   @Override
-  public Optional<Map<String, Long>> countMissingValues(Namespace collection) {
-    Map<String, Long> counts = new HashMap<>();
+  public Optional<Map<MissingField, Long>> countMissingValues(Namespace collection) {
+    Map<MissingField, Long> counts = new HashMap<>();
     table(collection)
         .ifPresent(table -> {
           storage.indexes().refresh(names.index(table));
@@ -147,7 +149,7 @@ final class SearchView extends StorageView implements TableRemarks {
   }
 
   @Override
-  public Map<Namespace, Map<String, Long>> countMissingValuesQuickly(
+  public Map<Namespace, Map<MissingField, Long>> countMissingValuesQuickly(
       Predicate<Namespace> collections) {
     return countMissingValues(
         collections().stream().filter(collections).collect(Collectors.toSet()));

@@ -7,9 +7,9 @@ import dev.millrace.deadletters.DeadLetterId;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.lab.SearchServer.Product;
 import dev.millrace.model.Checkpoint;
+import dev.millrace.model.MissingField.Cause;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
-import dev.millrace.table.MissingValues;
 import dev.millrace.table.TableView;
 import dev.millrace.targets.opensearch.index.DocumentIds;
 import java.util.ArrayList;
@@ -271,9 +271,7 @@ class UserIndexesTest extends SearchFixture {
     assertThat(named()).isEqualTo(Map.of("from", 1L, "day", 1L, "at", 2L, "at.street", 1L));
     assertThat(differing(documents)).isEmpty();
     assertThat(sink.missingValues().get(ORDERS))
-        .containsKeys(
-            MissingValues.ofKeptIndexField("from"),
-            MissingValues.ofUnmappedIndexField("at.street"));
+        .containsKeys(Cause.KEPT_MAPPING.in("from"), Cause.UNMAPPED.in("at.street"));
   }
 
   @Test

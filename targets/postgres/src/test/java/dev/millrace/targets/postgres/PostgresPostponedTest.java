@@ -288,7 +288,7 @@ class PostgresPostponedTest extends ColumnFixture {
     restart(settings("{history: true, soft_deletes: true}"));
     deliver(order("{_id: 'b'}"), source.update(OTHER, BsonDocument.parse("{_id: 'x'}")));
 
-    assertThat(sink.suspended().get(ORDERS)).contains("another session uses the table");
+    assertThat(sink.suspended().get(ORDERS)).asString().contains("another session uses the table");
     assertThat(lines("SELECT id FROM other")).containsExactly("x");
   }
 

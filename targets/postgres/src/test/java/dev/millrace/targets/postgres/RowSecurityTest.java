@@ -37,6 +37,7 @@ class RowSecurityTest extends ConstraintFixture {
     deliver(change, delete("b", 1));
     assertThat(sink.suspended()).containsOnlyKeys(collection("a"));
     assertThat(sink.suspended().get(collection("a")))
+        .asString()
         .contains("row-level security", "CREATE POLICY");
     assertThat(rows("a")).containsExactly("1>1");
   }

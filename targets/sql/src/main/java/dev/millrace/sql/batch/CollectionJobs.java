@@ -7,6 +7,7 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.source.PrivateFields;
 import dev.millrace.sql.batch.BatchTransaction.Parts;
 import dev.millrace.sql.batch.BatchTransaction.RolledBackByTable;
@@ -337,9 +338,9 @@ final class CollectionJobs {
     }
     for (Namespace name : names) {
       if (parts.tables().hasOwnColumns(name)) {
-        parts.suspended().leaveOut(name, reason, through);
+        parts.suspended().leaveOut(name, Reason.other(reason), through);
       } else {
-        parts.suspended().suspend(name, reason, through);
+        parts.suspended().suspend(name, Reason.other(reason), through);
       }
     }
   }

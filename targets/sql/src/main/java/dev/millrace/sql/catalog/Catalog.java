@@ -1,9 +1,9 @@
 package dev.millrace.sql.catalog;
 
-import dev.millrace.internal.Reason;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.sql.database.Database;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.database.SkippedWrites;
@@ -501,13 +501,13 @@ public final class Catalog {
    * has lost values, that reason is kept. A pipeline with {@code snapshot: never} stops when it
    * sees that reason, and would wrongly continue if another reason replaced it.
    */
-  void markIncomplete(Namespace namespace, Reason reason) {
+  public void markIncomplete(Namespace namespace, Reason reason) {
     incomplete.merge(
         namespace, reason, (earlier, next) -> earlier.is(Reason.Kind.VALUES_LOST) ? earlier : next);
   }
 
   public void markIncomplete(Namespace namespace, String text) {
-    markIncomplete(namespace, Reason.Kind.OTHER.with(text));
+    markIncomplete(namespace, Reason.other(text));
   }
 
   /** Whether the collection has a table with the columns that Millrace needs. */

@@ -1,9 +1,9 @@
 package dev.millrace.sql.catalog;
 
-import dev.millrace.internal.Reason;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.sql.database.StatementQueue;
 import dev.millrace.sql.state.RelatedTables;
 import dev.millrace.sql.state.TableNumbers;
@@ -87,7 +87,7 @@ public final class ReplacedTables {
         tables.close(each.getValue());
         tables.fillBySnapshot(
             each.getValue(),
-            Reason.Kind.OTHER.with(
+            Reason.other(
                 "another program has replaced table %s, for example from a dump"
                     .formatted(each.getKey())));
       }

@@ -4,6 +4,7 @@ import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.sink.internal.sweep.SweepCheck;
 import dev.millrace.sink.internal.sweep.Verdict;
 import dev.millrace.sql.database.Dialect;
@@ -169,14 +170,16 @@ public final class Sweeps {
       }
       case UNKNOWN -> {
         if (table.isVersioned() && rows(table).ranges().hasRowWhere(olderThan(step.version()))) {
-          repeatSnapshot(namespace, "table millrace_sweeps has no record of its snapshot");
+          repeatSnapshot(
+              namespace, Reason.other("table millrace_sweeps has no record of its snapshot"));
         } else {
           sweep(table, step, Optional.empty(), removal);
         }
       }
       case LOST ->
           repeatSnapshot(
-              namespace, "table millrace_unchanged_rows was emptied during its snapshot");
+              namespace,
+              Reason.other("table millrace_unchanged_rows was emptied during its snapshot"));
       case USED -> {}
     }
   }
@@ -197,7 +200,7 @@ public final class Sweeps {
       throws SQLException {
     Namespace namespace = step.namespace();
     String version = step.version();
-    if (verdict instanceof Verdict.Refused(String reason)) {
+    if (verdict instanceof Verdict.Refused(Reason reason)) {
       repeatSnapshot(namespace, reason);
       return true;
     }
@@ -252,7 +255,7 @@ public final class Sweeps {
     tables.unrecorded().reportAbandoned(snapshots);
   }
 
-  private void repeatSnapshot(Namespace namespace, String reason) {
+  private void repeatSnapshot(Namespace namespace, Reason reason) {
     tables.markIncomplete(namespace, reason);
   }
 

@@ -2,12 +2,12 @@ package dev.millrace.sql.state;
 
 import static dev.millrace.deadletters.internal.DeadLetterTable.OF_COLLECTION;
 
-import dev.millrace.internal.Reason;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.table.TableStep;
 import dev.millrace.writer.batch.StoredSuspensions;
@@ -79,7 +79,7 @@ public final class SuspendedTables extends StoredSuspensions<Connection, SQLExce
     Map<Namespace, Suspension> stored = new HashMap<>();
     for (List<String> row : own.rows(sql, it -> it, pipeline)) {
       Suspension suspension = Suspension.of(dialect.original(row.get(2)), row.get(3));
-      if (!isTrial || !Reason.decode(suspension.reason()).is(Reason.Kind.SNAPSHOT_DUE)) {
+      if (!isTrial || !suspension.reason().is(Reason.Kind.SNAPSHOT_DUE)) {
         stored.put(own.collection(row), suspension);
       }
     }
@@ -123,7 +123,7 @@ public final class SuspendedTables extends StoredSuspensions<Connection, SQLExce
           "INSERT INTO %s VALUES (?, ?, ?, ?, " + dialect.dml().timestampParameter() + ", ?)",
           pipeline,
           name,
-          dialect.storable(it.reason()),
+          dialect.storable(it.reason().encoded()),
           ClusterTime.iso(it.time()),
           it.place());
     }
@@ -133,7 +133,7 @@ public final class SuspendedTables extends StoredSuspensions<Connection, SQLExce
    * Suspends a collection although its table accepts writes, so that the engine takes a snapshot.
    */
   public void awaitSnapshot(
-      Connection connection, Namespace namespace, String reason, Checkpoint at)
+      Connection connection, Namespace namespace, Reason reason, Checkpoint at)
       throws SQLException {
     if (!isTrial) {
       requestSnapshot(namespace, reason, at);
@@ -152,14 +152,14 @@ public final class SuspendedTables extends StoredSuspensions<Connection, SQLExce
       throws SQLException {
     for (Map.Entry<Namespace, Reason> entry : incomplete.entrySet()) {
       Namespace name = entry.getKey();
-      String reason = entry.getValue().encoded();
+      Reason reason = entry.getValue();
       CollectionCopy copy = through.copy().collections().get(name);
       if (copy != null && copy.status() == CollectionCopy.Status.LEFT) {
         // The collection was renamed to a name that the pipeline does not replicate. Its rows stay
         // as they are, so request no snapshot.
         continue;
       }
-      if (through.copy().active() || entry.getValue().is(Reason.Kind.VALUES_LOST)) {
+      if (through.copy().active() || reason.is(Reason.Kind.VALUES_LOST)) {
         LOG.info("Millrace takes a new snapshot of {}: {}", name, reason);
         awaitSnapshot(connection, name, reason, through);
       } else {

@@ -1,18 +1,17 @@
 package dev.millrace.sql.table;
 
-import dev.millrace.internal.MissingField;
-import dev.millrace.internal.Reason;
 import dev.millrace.internal.advice.Mongosh;
 import dev.millrace.internal.advice.Shell;
 import dev.millrace.internal.log.Phrase;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Finding;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.sql.database.Database;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.table.ColumnAdvice;
 import dev.millrace.table.ColumnType;
-import dev.millrace.table.MissingValues;
 import dev.millrace.writer.columns.FieldColumn;
 import dev.millrace.writer.columns.TableColumns;
 import dev.millrace.writer.columns.TextIds;
@@ -82,7 +81,7 @@ public final class ColumnWarnings {
   }
 
   void unfilled(Namespace namespace, String table, String reason) throws SQLException {
-    unfilled(namespace, table, Reason.Kind.OTHER.with(reason));
+    unfilled(namespace, table, Reason.other(reason));
   }
 
   private void unfilled(Namespace namespace, String table, Reason reason) throws SQLException {
@@ -118,7 +117,8 @@ public final class ColumnWarnings {
                 .advice(
                     "{}",
                     ColumnAdvice.phrase(
-                        table.namespace(), MissingValues.ofRightType(table.path(column.field()))))
+                        table.namespace(),
+                        MissingField.Cause.RIGHT_TYPE.in(table.path(column.field()))))
             : Warning.of(
                     code,
                     "{}: it has type {type}, and their values have type {type}",
@@ -143,7 +143,7 @@ public final class ColumnWarnings {
                   "`document` has the values. {}",
                   ColumnAdvice.phrase(
                       table.namespace(),
-                      MissingField.Cause.NOT_CONVERTIBLE.keyOf(table.path(column.field()))))
+                      MissingField.Cause.NOT_CONVERTIBLE.in(table.path(column.field()))))
               .risk(Warning.Risk.MISSES_VALUES));
     }
   }

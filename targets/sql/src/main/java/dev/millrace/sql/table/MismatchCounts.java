@@ -1,5 +1,6 @@
 package dev.millrace.sql.table;
 
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.MissingValues;
 import dev.millrace.table.Row;
@@ -27,7 +28,7 @@ public final class MismatchCounts {
     return total.sum();
   }
 
-  public Map<Namespace, Map<String, Long>> byField() {
+  public Map<Namespace, Map<MissingField, Long>> byField() {
     return counts.counts();
   }
 
@@ -39,7 +40,7 @@ public final class MismatchCounts {
       return;
     }
     FieldValues again = values.uncounted();
-    Map<String, List<String>> lacking = new HashMap<>();
+    Map<String, List<MissingField>> lacking = new HashMap<>();
     rows.forEach((id, row) -> {
       String key = table.path("") + "\0" + id;
       lacking.put(
@@ -48,7 +49,7 @@ public final class MismatchCounts {
               ? table
                   .rowsOf(put.fields())
                   .flatMap(cells -> again.of(cells).missingFields().stream())
-                  .map(table::path)
+                  .map(field -> field.at(table.path(field.path())))
                   .toList()
               : List.of());
     });
@@ -56,7 +57,7 @@ public final class MismatchCounts {
         new Pending(
             namespace,
             () -> {
-              lacking.forEach((key, paths) -> counts.replace(namespace, key, paths));
+              lacking.forEach((key, fields) -> counts.replace(namespace, key, fields));
               total.add(count);
             }));
   }

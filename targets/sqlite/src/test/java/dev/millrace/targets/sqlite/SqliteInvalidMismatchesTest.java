@@ -2,6 +2,7 @@ package dev.millrace.targets.sqlite;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.sql.ColumnFixture;
 import dev.millrace.sql.FreshDatabase;
@@ -37,7 +38,7 @@ class SqliteInvalidMismatchesTest extends ColumnFixture {
   @Test
   void countsTheMissingValuesOfOtherRows() {
     try (TableView view = place().view(OPTIONS, "orders")) {
-      assertThat(view.countMissingValues(ORDERS)).contains(Map.of("total", 1L));
+      assertThat(view.countMissingValues(ORDERS)).contains(Map.of(MissingField.of("total"), 1L));
     }
   }
 

@@ -2,6 +2,7 @@ package dev.millrace.targets.sqlite;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.sql.ColumnFixture;
 import dev.millrace.sql.FreshDatabase;
@@ -17,7 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Each start counts the missing values, which must not read a large table whole. */
 class SqliteQuickCountTest extends ColumnFixture {
   private static final TableOptions OPTIONS = TableOptions.USUAL.with(ColumnOptions.USUAL);
-  private static final Map<Namespace, Map<String, Long>> ONE = Map.of(ORDERS, Map.of("total", 1L));
+  private static final Map<Namespace, Map<MissingField, Long>> ONE =
+      Map.of(ORDERS, Map.of(MissingField.of("total"), 1L));
 
   @TempDir Path folder;
 
@@ -33,7 +35,7 @@ class SqliteQuickCountTest extends ColumnFixture {
     deliver(order("{_id: 2, total: {a: 1}}"));
   }
 
-  private Map<Namespace, Map<String, Long>> count() {
+  private Map<Namespace, Map<MissingField, Long>> count() {
     try (TableView view = place().view(OPTIONS, "orders")) {
       return view.countMissingValuesQuickly(any -> true);
     }

@@ -2,13 +2,13 @@ package dev.millrace.source.mongo.internal.privacy;
 
 import dev.millrace.checkpoint.internal.scope.FormerNames;
 import dev.millrace.checkpoint.internal.scope.StoredScope;
-import dev.millrace.internal.Reason;
 import dev.millrace.internal.log.LogContext;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.source.internal.fields.FieldSample;
 import dev.millrace.source.internal.fields.SourceSamples;
 import dev.millrace.source.internal.holds.Holds;
@@ -134,7 +134,7 @@ public final class PrivacyHolds implements Holds {
 
   private static Set<Namespace> heldIn(Checkpoint stored) {
     return stored.copy().collections().entrySet().stream()
-        .filter(it -> Reason.decode(it.getValue().reason()).is(Reason.Kind.PRIVATE_HELD))
+        .filter(it -> it.getValue().reason().is(Reason.Kind.PRIVATE_HELD))
         .map(Map.Entry::getKey)
         .collect(Collectors.toSet());
   }

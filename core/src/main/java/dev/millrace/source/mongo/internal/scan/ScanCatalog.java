@@ -8,6 +8,7 @@ import dev.millrace.internal.log.Warning;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.model.internal.CollectionUuids;
 import dev.millrace.source.CopySource.Entry;
 import dev.millrace.source.CopySource.Listing;
@@ -233,11 +234,12 @@ public final class ScanCatalog {
       return new Entry.Copyable(it.uuid(database), false, -1, -1, it.mayHaveCollation());
     }
     if (!isView) {
-      return new Entry.NotCopyable("a time-series collection; to copy it, " + ASK_FOR_IT);
+      return new Entry.NotCopyable(
+          Reason.other("a time-series collection; to copy it, " + ASK_FOR_IT));
     }
     return new Entry.NotCopyable(
         isNamed
-            ? SkippedViews.MISTAKEN + ". To scan it as a collection, " + ASK_FOR_IT
+            ? Reason.other(SkippedViews.MISTAKEN + ". To scan it as a collection, " + ASK_FOR_IT)
             : SkippedViews.REASON);
   }
 

@@ -10,6 +10,7 @@ import dev.millrace.internal.log.Warning;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.source.CopySource.Entry;
 import dev.millrace.source.CopySource.Listing;
 import dev.millrace.source.mongo.Scope;
@@ -235,14 +236,18 @@ final class CollectionList {
 
   private static Entry notCopyable(BsonDocument info, boolean isNamed) {
     return switch (info.getString("type").getValue()) {
-      case "view" -> new Entry.NotCopyable(isNamed ? SkippedViews.MISTAKEN : SkippedViews.REASON);
+      case "view" ->
+          new Entry.NotCopyable(
+              isNamed ? Reason.other(SkippedViews.MISTAKEN) : SkippedViews.REASON);
       case "timeseries" ->
           new Entry.NotCopyable(
-              "a time-series collection, and MongoDB has no change streams for these: to copy it, add --scan, or set `source.scan: always`");
+              Reason.other(
+                  "a time-series collection, and MongoDB has no change streams for these: to copy it, add --scan, or set `source.scan: always`"));
       default ->
           new Entry.NotCopyable(
-              "has the type %s, which Millrace does not support"
-                  .formatted(info.getString("type").getValue()));
+              Reason.other(
+                  "has the type %s, which Millrace does not support"
+                      .formatted(info.getString("type").getValue())));
     };
   }
 

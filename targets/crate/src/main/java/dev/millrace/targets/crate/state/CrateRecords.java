@@ -197,7 +197,7 @@ public final class CrateRecords implements Records, RemovableRecords {
             pipeline,
             name.database(),
             name.collection(),
-            suspension.reason(),
+            suspension.reason().encoded(),
             ClusterTime.iso(suspension.time()),
             suspension.place());
     if (reply.rowCount() != 1) {

@@ -1,7 +1,8 @@
 package dev.millrace.targets.crate.tables;
 
+import dev.millrace.model.MissingField;
+import dev.millrace.model.MissingField.Cause;
 import dev.millrace.table.FieldRules;
-import dev.millrace.table.MissingValues;
 import dev.millrace.targets.crate.values.Column;
 import dev.millrace.targets.crate.values.ColumnForms;
 import dev.millrace.targets.crate.values.EmptyValues;
@@ -24,9 +25,9 @@ public final class LackingFields {
 
   private LackingFields() {}
 
-  /** Returns paths as MongoDB writes them, such as {@code items.price}. */
-  public static Set<String> of(Document row, TableForm form) {
-    Set<String> paths = new TreeSet<>();
+  /** The paths are as MongoDB writes them, such as {@code items.price}. */
+  public static Set<MissingField> of(Document row, TableForm form) {
+    Set<MissingField> paths = new TreeSet<>();
     if (row.isMisfit()) {
       Value stored = row.data() == null ? new Value.Fields(Map.of()) : form.queried(row.fitting());
       Value whole = form.queried(row.json());
@@ -59,7 +60,7 @@ public final class LackingFields {
       Value stored,
       @Nullable Column column,
       List<String> path,
-      Set<String> paths) {
+      Set<MissingField> paths) {
     // The server stores a value of a special type whole or not at all, but in a form of its own.
     boolean isStored = column != null && column.isSpecial() && !stored.equals(NULL);
     if (whole.equals(NULL) || isStored || isSame(whole, stored)) {
@@ -89,10 +90,8 @@ public final class LackingFields {
         collect(element, all.get(i), present.get(i), column, path, paths);
       }
     } else {
-      paths.add(
-          Wrappers.notFinite(original).isPresent()
-              ? MissingValues.ofRightType(joined(path))
-              : joined(path));
+      Cause cause = Wrappers.notFinite(original).isPresent() ? Cause.RIGHT_TYPE : Cause.OTHER_TYPE;
+      paths.add(cause.in(joined(path)));
     }
   }
 

@@ -2,6 +2,7 @@ package dev.millrace.targets.crate.tables;
 
 import dev.millrace.internal.log.WarnOnce;
 import dev.millrace.json.JsonMode;
+import dev.millrace.model.MissingField;
 import dev.millrace.table.RowBatches;
 import dev.millrace.table.TableView;
 import dev.millrace.targets.crate.client.CrateClient;
@@ -38,7 +39,7 @@ public final class RowReader {
   private final Map<String, Found> known = new HashMap<>();
 
   /** For each row that was read, by key: the fields that its column {@code data} lacks. */
-  private final Map<String, List<String>> lacking = new HashMap<>();
+  private final Map<String, List<MissingField>> lacking = new HashMap<>();
 
   private final WarnOnce warnings = new WarnOnce(UnfinishedUpgrades.class);
 
@@ -62,7 +63,7 @@ public final class RowReader {
   }
 
   /** The column types alone would not show values that the server rejected. */
-  public Map<String, List<String>> lacking() {
+  public Map<String, List<MissingField>> lacking() {
     return lacking;
   }
 

@@ -5,6 +5,8 @@ import dev.millrace.json.BsonJson;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.JsonMode;
 import dev.millrace.json.MalformedBsonException;
+import dev.millrace.model.MissingField;
+import dev.millrace.model.MissingField.Cause;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.table.DeclaredTypes;
@@ -112,8 +114,13 @@ final class InheritedTypes {
     for (int i = 0; i < sample.size(); i++) {
       Document document = sample.get(i);
       Document row = document.with(form.fit(document.json(), null, /* hasRoom= */ false));
-      for (String field : LackingFields.of(row, form)) {
-        List<String> path = FieldRules.steps(field).stream().map(ColumnForms::columnName).toList();
+      for (MissingField field : LackingFields.of(row, form)) {
+        if (field.cause() == Cause.RIGHT_TYPE) {
+          // Another type would not help these values.
+          continue;
+        }
+        List<String> path =
+            FieldRules.steps(field.path()).stream().map(ColumnForms::columnName).toList();
         misfits.computeIfAbsent(path, any -> new HashSet<>()).add(i);
       }
     }

@@ -3,6 +3,7 @@ package dev.millrace.targets.crate.writing;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Failure;
+import dev.millrace.model.MissingField;
 import dev.millrace.table.ColumnAdvice;
 import dev.millrace.table.MissingValues;
 import dev.millrace.table.Row;
@@ -140,14 +141,14 @@ public final class RowWriter {
     }
     for (String oid : rows.keySet()) {
       Document row = work.lacking.get(oid);
-      List<String> fields =
+      List<MissingField> fields =
           row == null ? List.of() : List.copyOf(LackingFields.of(row, table.form(mode)));
-      for (String field : batch.reportMissingValues(oid, fields)) {
+      for (MissingField field : batch.reportMissingFields(oid, fields)) {
         Warning.of(
                 "MR-CRATE-MISMATCH",
                 "queries of table {table} miss values of field {field}, because `data` cannot hold them exactly",
                 table.name(),
-                MissingValues.inSentence(field))
+                MissingValues.inSentence(field.path()))
             .advice(
                 "`data_misfit` has these documents. {}",
                 ColumnAdvice.phrase(batch.collection(), field))

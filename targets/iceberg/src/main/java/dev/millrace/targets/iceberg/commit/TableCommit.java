@@ -2,6 +2,7 @@ package dev.millrace.targets.iceberg.commit;
 
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Checkpoint;
+import dev.millrace.model.Reason;
 import dev.millrace.sink.internal.sweep.SweepCheck;
 import dev.millrace.sink.internal.sweep.Verdict;
 import dev.millrace.targets.iceberg.catalog.CheckedOperations;
@@ -153,7 +154,8 @@ final class TableCommit {
       case Verdict.All all -> stale;
       case Verdict.NothingStale nothing -> Map.of();
       case Verdict.Only(Set<String> keys) -> index.find(keys);
-      case Verdict.Refused(String reason) -> throw new TableException(reason);
+      // CommitSteps stores this message as the reason of the suspension.
+      case Verdict.Refused(Reason reason) -> throw new TableException(reason.encoded());
     };
   }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.millrace.json.JsonBuffer;
+import dev.millrace.model.MissingField;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.Row;
 import dev.millrace.table.RowVersion;
@@ -87,7 +88,7 @@ public final class RowFormat {
   /** Where a row has each column that still exists. */
   private final int[] places;
 
-  private final Map<String, Long> missingValues = new HashMap<>();
+  private final Map<MissingField, Long> missingValues = new HashMap<>();
 
   public RowFormat(Table table) {
     this(table, (field, number) -> {});
@@ -182,11 +183,8 @@ public final class RowFormat {
     return values;
   }
 
-  /**
-   * Counts the values that {@link #record} has left out, by {@link FieldValues.Fitted#missingFields
-   * marked} field.
-   */
-  public Map<String, Long> missingValues() {
+  /** Counts the values that {@link #record} has left out. */
+  public Map<MissingField, Long> missingValues() {
     return missingValues;
   }
 
@@ -196,7 +194,7 @@ public final class RowFormat {
     for (int i = 0; i < places.length; i++) {
       row.set(places[i], fitted.stored()[i]);
     }
-    for (String field : fitted.missingFields()) {
+    for (MissingField field : fitted.missingFields()) {
       missingValues.merge(field, 1L, Long::sum);
     }
     row.setField(ID, id);

@@ -2,6 +2,7 @@ package dev.millrace.targets.iceberg.writer;
 
 import dev.millrace.internal.log.WarnOnce;
 import dev.millrace.internal.log.Warning;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.PrivateFields;
 import dev.millrace.table.Cell;
@@ -279,7 +280,7 @@ final class CollectionTable {
   }
 
   /** How many values of each field did not fit their column. */
-  Map<String, Long> missingValues() {
+  Map<MissingField, Long> missingValues() {
     return gaps.counts();
   }
 

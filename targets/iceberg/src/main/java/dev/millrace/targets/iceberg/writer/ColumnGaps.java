@@ -2,6 +2,8 @@ package dev.millrace.targets.iceberg.writer;
 
 import dev.millrace.internal.log.Phrase;
 import dev.millrace.internal.log.Warning;
+import dev.millrace.model.MissingField;
+import dev.millrace.model.MissingField.Cause;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.ColumnAdvice;
 import dev.millrace.table.ColumnType;
@@ -29,12 +31,12 @@ final class ColumnGaps {
   private final Map<String, NumberSurvey> mismatchedNumbers = new TreeMap<>();
 
   /** The values that this process has left out, as {@link RowFormat#missingValues} counts them. */
-  private final Map<String, Long> seen = new TreeMap<>();
+  private final Map<MissingField, Long> seen = new TreeMap<>();
 
   /** All values since the last count that did not fit. */
   private long written;
 
-  private Map<String, Long> counts = Map.of();
+  private Map<MissingField, Long> counts = Map.of();
   private String countedCommit = "";
 
   ColumnGaps(CollectionTable.Context context) {
@@ -59,7 +61,7 @@ final class ColumnGaps {
   }
 
   /** The number of missing values of each field, as of the last count. */
-  Map<String, Long> counts() {
+  Map<MissingField, Long> counts() {
     return counts;
   }
 
@@ -70,13 +72,15 @@ final class ColumnGaps {
 
   /** Counts the values that the committed rows lack, and logs what a person can do. */
   void count(Namespace collection, Table table) {
-    Map<String, Long> found = stored.count(table);
+    Map<MissingField, Long> found = new TreeMap<>();
+    stored.count(table).forEach((path, count) -> found.put(MissingField.of(path), count));
     countedCommit = TableLabel.COMMIT.of(table);
     RowFormat format = new RowFormat(table);
     for (RowFormat.Column column : format.columns()) {
-      if (format.exists(column) && found.containsKey(column.field())) {
-        long count = found.remove(column.field());
-        String field = markedField(column, count);
+      MissingField listed = MissingField.of(column.field());
+      if (format.exists(column) && found.containsKey(listed)) {
+        long count = found.remove(listed);
+        MissingField field = withCause(column, count);
         found.put(field, count);
         context
             .warnings()
@@ -96,16 +100,16 @@ final class ColumnGaps {
   }
 
   /**
-   * Marks whether another type would help. The table does not store why a value is missing, so that
-   * is unknown for the rows of an earlier process. Numbers have advice of their own.
+   * Finds out whether another type would help. The table does not store why a value is missing, so
+   * that is unknown for the rows of an earlier process. Numbers have advice of their own.
    */
-  private String markedField(RowFormat.Column column, long count) {
-    String field = column.field();
+  private MissingField withCause(RowFormat.Column column, long count) {
+    MissingField field = MissingField.of(column.field());
     if (column.type() == ColumnType.NUMBER || seen.containsKey(field)) {
       return field;
     }
-    String right = MissingValues.ofRightType(field);
-    String unknown = MissingValues.ofUnknownType(field);
+    MissingField right = Cause.RIGHT_TYPE.in(field.path());
+    MissingField unknown = Cause.UNKNOWN_TYPE.in(field.path());
     return counts.containsKey(unknown) || seen.getOrDefault(right, 0L) < count ? unknown : right;
   }
 
@@ -125,8 +129,8 @@ final class ColumnGaps {
   }
 
   private Phrase advice(
-      Namespace collection, Table table, RowFormat.Column column, String markedField) {
-    Phrase retyping = ColumnAdvice.phrase(collection, markedField);
+      Namespace collection, Table table, RowFormat.Column column, MissingField field) {
+    Phrase retyping = ColumnAdvice.phrase(collection, field);
     if (column.type() != ColumnType.NUMBER) {
       return retyping;
     }

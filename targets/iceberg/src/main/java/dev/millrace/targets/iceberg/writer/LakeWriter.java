@@ -5,7 +5,9 @@ import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.model.Term;
 import dev.millrace.owner.internal.TableGuard;
 import dev.millrace.sink.internal.Suspensions;
@@ -92,7 +94,7 @@ public final class LakeWriter implements Tables<RuntimeException>, AutoCloseable
   private long deleteBytes;
   private int reviewsLeft = Integer.MAX_VALUE;
   private volatile boolean needsCommit;
-  private volatile Map<Namespace, Map<String, Long>> missingValues = Map.of();
+  private volatile Map<Namespace, Map<MissingField, Long>> missingValues = Map.of();
 
   public LakeWriter(IcebergSettings settings, Lake lake, InstantSource clock) {
     this.settings = settings;
@@ -453,7 +455,7 @@ public final class LakeWriter implements Tables<RuntimeException>, AutoCloseable
         TableErrors.blame(lake, e, collection, table.name(), checkpoint().copy().active());
     if (TableErrors.losesNoRows(e, collection)) {
       logSuspension(collection, reason);
-      suspensions.leaveOut(collection, reason, checkpoint());
+      suspensions.leaveOut(collection, Reason.other(reason), checkpoint());
       needsCommit = true;
     } else {
       suspend(collection, reason);
@@ -463,7 +465,7 @@ public final class LakeWriter implements Tables<RuntimeException>, AutoCloseable
 
   private void suspend(Namespace collection, String reason) {
     logSuspension(collection, reason);
-    suspensions.suspend(collection, reason, checkpoint());
+    suspensions.suspend(collection, Reason.other(reason), checkpoint());
     needsCommit = true;
   }
 
@@ -485,13 +487,14 @@ public final class LakeWriter implements Tables<RuntimeException>, AutoCloseable
       if (!suspensions.contains(collection)) {
         needsCommit = true;
       }
-      suspensions.requestSnapshot(collection, reason, checkpoint());
+      suspensions.requestSnapshot(collection, Reason.other(reason), checkpoint());
     }
   }
 
   private void requireRepairable() {
     if (suspensions.cannotBeRepaired(checkpoint())) {
-      throw IcebergFailures.withoutSnapshots(suspensions.all().values().iterator().next().reason());
+      throw IcebergFailures.withoutSnapshots(
+          suspensions.all().values().iterator().next().reason().toString());
     }
   }
 
@@ -511,7 +514,7 @@ public final class LakeWriter implements Tables<RuntimeException>, AutoCloseable
     return next.books();
   }
 
-  public Map<Namespace, Map<String, Long>> missingValues() {
+  public Map<Namespace, Map<MissingField, Long>> missingValues() {
     return missingValues;
   }
 

@@ -3,6 +3,7 @@ package dev.millrace.targets.iceberg.writer;
 import dev.millrace.deadletters.DeadLetterId;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.sink.internal.Suspensions;
 import dev.millrace.targets.iceberg.commit.Contents;
 import dev.millrace.writer.batch.Bookkeeping;
@@ -61,7 +62,9 @@ final class NextContents {
             .collect(
                 Collectors.toMap(
                     Contents.Suspended::collection,
-                    it -> new Suspensions.Suspension(it.reason(), it.time(), it.bookmark()))));
+                    it ->
+                        new Suspensions.Suspension(
+                            Reason.decode(it.reason()), it.time(), it.bookmark()))));
   }
 
   Contents with(List<Contents.Entry> tables) {
@@ -69,7 +72,8 @@ final class NextContents {
     suspensions
         .all()
         .forEach((name, it) ->
-            suspended.add(new Contents.Suspended(name, it.reason(), it.time(), it.bookmark())));
+            suspended.add(
+                new Contents.Suspended(name, it.reason().encoded(), it.time(), it.bookmark())));
     return new Contents(tables, suspended, List.copyOf(deadLetters.open().values()), commitPoint);
   }
 }

@@ -1,6 +1,7 @@
 package dev.millrace.targets.kafka.topics;
 
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.sink.internal.Bookmark;
 import dev.millrace.sink.internal.Suspensions.Suspension;
 import java.util.HashMap;
@@ -106,7 +107,7 @@ public record TopicCatalog(
     suspended.forEach((name, it) ->
         allSuspended.append(
             name.toString(),
-            new BsonDocument("reason", new BsonString(it.reason()))
+            new BsonDocument("reason", new BsonString(it.reason().encoded()))
                 .append("until", new BsonTimestamp(it.time()))
                 .append("bookmark", new BsonString(it.bookmark()))));
     return new BsonDocument("topics", allTopics)
@@ -152,7 +153,7 @@ public record TopicCatalog(
    */
   private static Suspension readSuspension(BsonDocument it) {
     return new Suspension(
-        it.getString("reason").getValue(),
+        Reason.decode(it.getString("reason").getValue()),
         it.getTimestamp("until").getValue(),
         it.getString("bookmark", new BsonString(Bookmark.NONE)).getValue());
   }

@@ -9,6 +9,7 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.model.Term;
 import dev.millrace.owner.internal.ExclusiveSink;
 import dev.millrace.owner.internal.PipelineIdentity;
@@ -465,8 +466,8 @@ public final class KafkaSink
 
   /** Returns the reason for the suspension of each suspended collection. */
   @Override
-  public Map<Namespace, String> suspended() {
-    Map<Namespace, String> reasons = new TreeMap<>();
+  public Map<Namespace, Reason> suspended() {
+    Map<Namespace, Reason> reasons = new TreeMap<>();
     WriterState ready = writerState;
     if (ready != null) {
       ready.writer.catalog().suspended().forEach((name, it) -> reasons.put(name, it.reason()));

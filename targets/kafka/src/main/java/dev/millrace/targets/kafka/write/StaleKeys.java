@@ -7,6 +7,7 @@ import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
+import dev.millrace.model.Reason;
 import dev.millrace.sink.internal.sweep.SweepCheck;
 import dev.millrace.sink.internal.sweep.Verdict;
 import dev.millrace.table.DocumentKey;
@@ -81,10 +82,10 @@ final class StaleKeys {
     final int index;
 
     final transient Namespace collection;
-    final String reason;
+    final transient Reason reason;
 
-    RefusedSweepException(int index, Namespace collection, String reason) {
-      super(reason, null, false, false);
+    RefusedSweepException(int index, Namespace collection, Reason reason) {
+      super(reason.toString(), null, false, false);
       this.index = index;
       this.collection = collection;
       this.reason = reason;
@@ -183,7 +184,7 @@ final class StaleKeys {
       case Verdict.NothingStale nothing -> List.of();
       case Verdict.Only(Set<String> ids) ->
           stale.stream().filter(it -> ids.contains(idOf.apply(it))).toList();
-      case Verdict.Refused(String reason) ->
+      case Verdict.Refused(Reason reason) ->
           throw new RefusedSweepException(index, collection, reason);
     };
   }

@@ -1,9 +1,9 @@
 package dev.millrace.targets.kafka.write;
 
-import dev.millrace.internal.Reason;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.sink.internal.Suspensions;
 import dev.millrace.sink.internal.Suspensions.Suspension;
 import dev.millrace.sink.internal.sweep.SweepCheck;
@@ -165,8 +165,7 @@ final class TransactionWriter {
     writable
         .suspended()
         .forEach((name, it) -> {
-          if (!it.equals(before.get(name))
-              && !Reason.decode(it.reason()).root().is(Reason.Kind.SWEEP_REFUSED)) {
+          if (!it.equals(before.get(name)) && !it.reason().root().is(Reason.Kind.SWEEP_REFUSED)) {
             Warning.of(
                     "MR-KAFKA-SUSPENDED",
                     "Millrace writes no changes of {collection} until it can use its topic, and then brings it up to date. {}",

@@ -5,6 +5,7 @@ import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.sink.internal.Suspensions;
 import dev.millrace.sink.internal.Suspensions.Suspension;
 import dev.millrace.targets.kafka.records.Outgoing;
@@ -153,7 +154,7 @@ final class WritableRecords {
       if (!maySuspend()) {
         throw e;
       }
-      String reason = e.failure().code() + ": " + e.failure().message();
+      Reason reason = Reason.ofError(e.failure().code(), e.failure().message());
       suspended.leaveOut(name, reason, through);
     });
     return topicError.isEmpty();

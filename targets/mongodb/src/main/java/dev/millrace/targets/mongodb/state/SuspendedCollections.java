@@ -5,6 +5,7 @@ import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.ReplaceOptions;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.sink.internal.Bookmark;
 import dev.millrace.targets.mongodb.client.TargetClient;
 import dev.millrace.writer.batch.StoredSuspensions;
@@ -39,7 +40,7 @@ public final class SuspendedCollections extends StoredSuspensions<ClientSession,
       stored.put(
           Namespace.parse(it.getDocument("_id").getString("source").getValue()),
           new Suspension(
-              it.getString("reason").getValue(),
+              Reason.decode(it.getString("reason").getValue()),
               it.getTimestamp("clusterTime").getValue(),
               it.getString("bookmark", new BsonString(Bookmark.NONE)).getValue()));
     }
@@ -56,7 +57,7 @@ public final class SuspendedCollections extends StoredSuspensions<ClientSession,
     long millis = TimeUnit.SECONDS.toMillis(ClusterTime.seconds(suspension.time()));
     BsonDocument record =
         id(collection)
-            .append("reason", new BsonString(suspension.reason()))
+            .append("reason", new BsonString(suspension.reason().encoded()))
             .append("since", new BsonDateTime(millis))
             .append("clusterTime", new BsonTimestamp(suspension.time()))
             .append("bookmark", new BsonString(suspension.bookmark()));

@@ -7,6 +7,7 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.sink.internal.Escalation.Attempts;
 import dev.millrace.sink.internal.sweep.SweepCheck;
 import dev.millrace.sink.internal.sweep.Verdict;
@@ -249,8 +250,8 @@ public final class CollectionSteps {
     storeSuspensions(
         checkpoint,
         () ->
-            reasons.forEach(
-                (source, reason) -> books.suspensions().suspend(source, reason, checkpoint)));
+            reasons.forEach((source, reason) ->
+                books.suspensions().suspend(source, Reason.other(reason), checkpoint)));
     reasons.forEach(errors::warn);
   }
 
@@ -376,7 +377,7 @@ public final class CollectionSteps {
       case Verdict.All all -> stale.delete(key -> true);
       case Verdict.NothingStale nothing -> {}
       case Verdict.Only(Set<String> keys) -> stale.delete(keys::contains);
-      case Verdict.Refused(String reason) -> {
+      case Verdict.Refused(Reason reason) -> {
         Checkpoint checkpoint = stored.orElseThrow();
         storeSuspensions(
             checkpoint,

@@ -7,6 +7,7 @@ import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import dev.millrace.owner.internal.TableGuard;
 import dev.millrace.sink.internal.Escalation.Attempts;
 import dev.millrace.table.TableOptions;
@@ -222,7 +223,7 @@ public final class PartTransaction implements Tables<RuntimeException> {
   }
 
   private void suspend(Namespace name) {
-    String reason = Objects.requireNonNull(toSuspend.get(name));
+    Reason reason = Reason.other(Objects.requireNonNull(toSuspend.get(name)));
     if (needingSnapshot.contains(name)) {
       components.books().suspensions().suspend(name, reason, last);
     } else {

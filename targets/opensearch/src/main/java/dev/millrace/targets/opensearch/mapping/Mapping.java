@@ -1,5 +1,7 @@
 package dev.millrace.targets.opensearch.mapping;
 
+import dev.millrace.model.MissingField;
+import dev.millrace.model.MissingField.Cause;
 import dev.millrace.model.NamePattern;
 import dev.millrace.table.FieldRules;
 import dev.millrace.table.MissingValues;
@@ -19,7 +21,7 @@ public final class Mapping {
       Pattern.compile(
           "(?s)_(id|uid|index|type|source|version|routing|seq_no|primary_term|field_names|ignored|ignored_source|doc_count|nested_path|tier|size|feature|tsid|ts_routing_hash|data_stream_timestamp|index_mode|inference_fields|recovery_source|tombstone|millrace|_soft_deletes)(\\..*)?");
 
-  private static final int MAX_MARKED_NAMES = 5_000;
+  private static final int MAX_MISSING_FIELDS = 5_000;
 
   final Field root;
   final int maxDepth;
@@ -43,7 +45,7 @@ public final class Mapping {
   final boolean convertsPoints;
 
   private final JsonNode templates;
-  private final Map<String, String> markedNames = new HashMap<>();
+  private final Map<String, MissingField> missingFields = new HashMap<>();
   private final boolean hasIngestPipeline;
 
   /**
@@ -125,14 +127,14 @@ public final class Mapping {
   }
 
   /**
-   * Marks a name of {@code _millrace.lacks} for {@link MissingValues}, so that the advice fits the
-   * cause. Not thread-safe.
+   * Finds the cause for a name of {@code _millrace.lacks}, so that the advice fits it. Not
+   * thread-safe.
    */
-  public String withCause(String missed) {
-    if (markedNames.size() > MAX_MARKED_NAMES) {
-      markedNames.clear();
+  public MissingField withCause(String missed) {
+    if (missingFields.size() > MAX_MISSING_FIELDS) {
+      missingFields.clear();
     }
-    return markedNames.computeIfAbsent(missed, this::findCause);
+    return missingFields.computeIfAbsent(missed, this::findCause);
   }
 
   /**
@@ -142,15 +144,15 @@ public final class Mapping {
     return readsDotsAsSteps ? missed.replace("\\.", ".") : missed;
   }
 
-  private String findCause(String missed) {
+  private MissingField findCause(String missed) {
     String name = mappedName(missed);
     List<Entry> fields = entries().filter(it -> shown(it.path()).equals(name)).toList();
     if (fields.isEmpty()) {
-      return MissingValues.ofUnmappedIndexField(missed);
+      return Cause.UNMAPPED.in(missed);
     }
     return fields.stream().anyMatch(Entry::isReplaceable)
-        ? MissingValues.ofIndex(missed)
-        : MissingValues.ofKeptIndexField(missed);
+        ? Cause.MAPPING.in(missed)
+        : Cause.KEPT_MAPPING.in(missed);
   }
 
   /** Whether a name of {@code _millrace.lacks} is that of a further field in a point. */

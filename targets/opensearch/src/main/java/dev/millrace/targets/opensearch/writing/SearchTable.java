@@ -4,6 +4,7 @@ import dev.millrace.internal.log.WarnOnce;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.ColumnAdvice;
 import dev.millrace.table.MissingValues;
@@ -105,9 +106,11 @@ final class SearchTable {
         // batch returns the fields that were not reported before, and only these get a warning.
         List<String> fields = written.missedFields().getOrDefault(key, List.of());
         batch
-            .reportMissingValues(
+            .reportMissingFields(
                 key,
-                fields.isEmpty() ? fields : fields.stream().map(live.mapping()::withCause).toList())
+                fields.isEmpty()
+                    ? List.of()
+                    : fields.stream().map(live.mapping()::withCause).toList())
             .forEach(this::warnOf);
       }
     }
@@ -149,12 +152,12 @@ final class SearchTable {
     return rows;
   }
 
-  private void warnOf(String field) {
+  private void warnOf(MissingField field) {
     Warning.of(
             "MR-SEARCH-MISMATCH",
             "searches of index {index} miss values of field {field}, because its mapping cannot hold them exactly",
             name,
-            MissingValues.inSentence(field))
+            MissingValues.inSentence(field.path()))
         .advice("{}", ColumnAdvice.phrase(collection, field))
         .about(collection)
         .risk(Warning.Risk.MISSES_VALUES)

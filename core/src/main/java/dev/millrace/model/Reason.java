@@ -1,15 +1,20 @@
-package dev.millrace.internal;
+package dev.millrace.model;
 
+import dev.millrace.internal.Unlisted;
 import java.util.List;
 
 /**
- * Why a collection is suspended, blocked or left out. Checkpoints, targets and plugins carry only
- * one text for that. So the kind is a tag in front of it, where no name, value or error of a server
- * can imitate it. Only this class reads the tags.
+ * Why a collection is suspended, blocked or left out. Checkpoints, targets and the HTTP API have
+ * only one text for that. So the kind is a tag in front of it, where no name, value or error of a
+ * server can imitate it. Code that reads such a text calls {@link #decode} at once.
  *
- * @param text what follows the tag. It decides nothing, so a release may reword it
+ * @param encoded the text to store, with its tag. What follows the tag decides nothing, so a
+ *     release may reword it
  */
-public record Reason(Kind kind, String text) {
+@Unlisted
+public record Reason(Kind kind, String encoded) {
+  /** The reason of a collection that is not suspended, blocked or left out. */
+  public static final Reason NONE = other("");
 
   /** The tags are stored data, and must not change, although people read them too. */
   public enum Kind {
@@ -43,33 +48,50 @@ public record Reason(Kind kind, String text) {
     }
 
     public Reason with(String text) {
-      return new Reason(this, text);
+      return new Reason(this, tags.getFirst() + text);
     }
   }
 
-  /** Reads the result of {@link #encoded}, from any release. */
+  /** A reason that no code needs to tell from others, such as the error of a server. */
+  public static Reason other(String text) {
+    return Kind.OTHER.with(text);
+  }
+
+  /** The reason for an error. Some codes have a kind, such as {@code MR-TABLE-FOREIGN}. */
+  public static Reason ofError(String code, String message) {
+    return decode(code + ": " + message);
+  }
+
+  public static Reason snapshotDue(Reason cause) {
+    return Kind.SNAPSHOT_DUE.with(cause.encoded);
+  }
+
+  /** Reads an {@link #encoded} text of any release. It keeps the text, also one with an old tag. */
   public static Reason decode(String encoded) {
     for (Kind kind : Kind.values()) {
-      for (String tag : kind.tags) {
-        if (encoded.startsWith(tag)) {
-          return new Reason(kind, encoded.substring(tag.length()));
-        }
+      if (kind.tags.stream().anyMatch(encoded::startsWith)) {
+        return new Reason(kind, encoded);
       }
     }
     throw new AssertionError("every text begins with the empty tag");
   }
 
-  /** The text to store and to show. */
-  public String encoded() {
-    return kind.tags.getFirst() + text;
-  }
-
   /** For a snapshot that is due, returns the reason for that. Otherwise returns this reason. */
   public Reason root() {
-    return is(Kind.SNAPSHOT_DUE) ? decode(text) : this;
+    return is(Kind.SNAPSHOT_DUE) ? decode(encoded.substring(kind.tags.getFirst().length())) : this;
   }
 
   public boolean is(Kind other) {
     return kind == other;
+  }
+
+  public boolean isEmpty() {
+    return encoded.isEmpty();
+  }
+
+  /** The text to show. The tags are written for people too. */
+  @Override
+  public String toString() {
+    return encoded;
   }
 }

@@ -1,4 +1,4 @@
-package dev.millrace.internal;
+package dev.millrace.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -35,9 +35,22 @@ class ReasonTest {
   }
 
   @Test
-  void readsTheFirstTagOfViews() {
-    assertThat(Reason.decode("a view, and MongoDB has no change streams for views").kind())
-        .isEqualTo(Reason.Kind.VIEW);
+  void keepsTheFirstTagOfViews() {
+    String stored = "a view, and MongoDB has no change streams for views";
+
+    assertThat(Reason.decode(stored)).isEqualTo(new Reason(Reason.Kind.VIEW, stored));
+  }
+
+  @Test
+  void aDueSnapshotStoresTheTagOfItsCauseToo() {
+    assertThat(Reason.snapshotDue(Reason.Kind.SWEEP_REFUSED.with("x")).encoded())
+        .isEqualTo("a new snapshot is due: MR-SWEEP-REFUSED: x");
+  }
+
+  @Test
+  void theCodeOfAnErrorCanBeATag() {
+    assertThat(Reason.ofError("MR-TABLE-FOREIGN", "x")).isEqualTo(Reason.Kind.FOREIGN.with("x"));
+    assertThat(Reason.ofError("MR-TEST", "x")).isEqualTo(Reason.other("MR-TEST: x"));
   }
 
   @ParameterizedTest
@@ -51,7 +64,8 @@ class ReasonTest {
 
   @Test
   void theSourcesConstantHasItsTag() {
-    assertThat(Reason.decode(CopySource.Entry.NotCopyable.ABSENT.reason()).kind())
-        .isEqualTo(Reason.Kind.ABSENT);
+    assertThat(CopySource.Entry.NotCopyable.ABSENT.reason())
+        .isEqualTo(
+            Reason.decode("does not exist yet: Millrace replicates it from its first document"));
   }
 }
