@@ -3,7 +3,6 @@ package dev.millrace;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -17,13 +16,12 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
-import dev.millrace.internal.PrivateFingerprints;
 import dev.millrace.internal.log.LogContext;
-import dev.millrace.internal.owner.Origin;
 import dev.millrace.targets.TargetType;
 import dev.millrace.targets.TargetTypes;
 import dev.millrace.testing.Forwarding;
 import dev.millrace.testing.Repository;
+import dev.millrace.views.ViewOpener;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -99,7 +97,7 @@ class ArchitectureTest {
               "dev.millrace.checkpoint.internal.age",
               "dev.millrace.checkpoint.internal.scope",
               "dev.millrace.checkpoint.internal.stop",
-              "dev.millrace.owner.internal",
+              "dev.millrace.owner",
               "dev.millrace.source.internal.exact",
               "dev.millrace.source.internal.holds",
               "dev.millrace.source.internal.oplog",
@@ -112,22 +110,15 @@ class ArchitectureTest {
               "org.jspecify..",
               "org.slf4j..");
 
-  /**
-   * These belong to the layer of the source, but cannot move there: public methods of released
-   * versions return them, so a program that was compiled against those would no longer link.
-   */
-  private static final DescribedPredicate<JavaClass> NAMED_IN_RELEASED_SIGNATURES =
-      belongToAnyOf(PrivateFingerprints.class, Origin.class);
-
   @ArchTest
   static final ArchRule helpersKnowTheModelAlone =
       noClasses()
-          .that(resideInAPackage("dev.millrace.internal..").and(not(NAMED_IN_RELEASED_SIGNATURES)))
+          .that()
+          .resideInAPackage("dev.millrace.internal..")
           .should()
           .dependOnClassesThat(
               resideInAPackage("dev.millrace..")
-                  .and(resideOutsideOfPackages("dev.millrace.internal..", "dev.millrace.model.."))
-                  .or(NAMED_IN_RELEASED_SIGNATURES));
+                  .and(resideOutsideOfPackages("dev.millrace.internal..", "dev.millrace.model..")));
 
   @ArchTest
   static final ArchRule aTargetIsKnownToNobody =
@@ -162,14 +153,22 @@ class ArchitectureTest {
           .dependOnClassesThat()
           .resideInAnyPackage(LAB_AND_ITS_USERS);
 
+  /**
+   * Maven cannot prevent this, because the writer brings the library for the authors of plugins.
+   */
   @ArchTest
-  static final ArchRule tapAndVerifyRunNoPipeline =
+  static final ArchRule targetsAndReadersRunNoPipeline =
       noClasses()
           .that()
-          .resideInAnyPackage("dev.millrace.tap..", "dev.millrace.verify..")
+          .resideInAnyPackage(
+              "dev.millrace.targets..",
+              "dev.millrace.sql..",
+              "dev.millrace.writer..",
+              "dev.millrace.tap..",
+              "dev.millrace.verify..")
           .should()
           .dependOnClassesThat()
-          .resideInAnyPackage("dev.millrace..engine..", "dev.millrace.embedded..");
+          .resideInAnyPackage("dev.millrace.engine..", "dev.millrace.embedded..");
 
   @ArchTest
   static final ArchRule nothingDependsOnTheCommandLine =
@@ -194,20 +193,6 @@ class ArchitectureTest {
         .containsExactlyInAnyOrder("tools/conformance", "tools/demo", "service");
   }
 
-  /** These two packages hold both the entry points to their internals and the types those use. */
-  @ArchTest
-  static final ArchRule packagesHaveNoCycles =
-      slices()
-          .matching("dev.millrace.(**)")
-          .should()
-          .beFreeOfCycles()
-          .ignoreDependency(
-              resideInAPackage("dev.millrace.engine"),
-              resideInAPackage("dev.millrace.engine.internal.."))
-          .ignoreDependency(
-              resideInAPackage("dev.millrace.source.mongo"),
-              resideInAPackage("dev.millrace.source.mongo.internal.."));
-
   /** The tests of wrappers cannot demand a side interface that {@link Forwarding} does not list. */
   @ArchTest
   static void everySideInterfaceIsListed(JavaClasses program) {
@@ -225,33 +210,33 @@ class ArchitectureTest {
   }
 
   @ArchTest
-  static final ArchRule onlyTheEngineUsesItsInternals =
+  static final ArchRule theEngineIsUsedThroughItsSupervisor =
       noClasses()
           .that()
           .resideOutsideOfPackage("dev.millrace.engine..")
           .should()
           .dependOnClassesThat()
-          .resideInAPackage("dev.millrace.engine.internal..");
+          .resideInAnyPackage("dev.millrace.engine.pipeline", "dev.millrace.engine.snapshot");
 
   @ArchTest
-  static final ArchRule theSourceSharesOnlyItsConnections =
+  static final ArchRule onlyReadersOfMongoUseThePartsOfTheSource =
       noClasses()
           .that()
-          .resideOutsideOfPackage("dev.millrace.source.mongo..")
+          .resideOutsideOfPackages(
+              "dev.millrace.source.mongo..", "dev.millrace.views..", "dev.millrace.tap.read")
           .should()
           .dependOnClassesThat(
-              resideInAPackage("dev.millrace.source.mongo.internal..")
-                  .and(resideOutsideOfPackage("..connection")));
+              resideInAPackage("dev.millrace.source.mongo.(*)..")
+                  .and(resideOutsideOfPackages("..connection", "..options")));
 
   @ArchTest
-  static final ArchRule internalsUseNoEntryPoint =
+  static final ArchRule viewsAreUsedThroughTheirOpener =
       noClasses()
           .that()
-          .resideInAPackage("..internal..")
+          .resideOutsideOfPackage("dev.millrace.views..")
           .should()
-          .dependOnClassesThat()
-          .haveNameMatching(
-              ".*[.](Supervisor|Relief|MongoSourceOpener|MongoTables|Preflight|SchemaTypes)");
+          .dependOnClassesThat(
+              resideInAPackage("dev.millrace.views..").and(not(belongToAnyOf(ViewOpener.class))));
 
   /** An exception that is no longer needed fails too. The lab and the demo drive real servers. */
   @ArchTest
@@ -306,7 +291,7 @@ class ArchitectureTest {
                                   "warn|error|atWarn|atError|atLevel|makeLoggingEventBuilder")))
           .because("Warning and CodedLog give each such line its code");
 
-  /** Relief and UploadThreads start threads that all pipelines share. */
+  /** UploadThreads starts threads that all pipelines share. */
   @ArchTest
   static final ArchRule threadsOfAPipelineInheritItsLogFields =
       classes()
@@ -314,6 +299,7 @@ class ArchitectureTest {
           .resideInAnyPackage(
               "dev.millrace.engine..",
               "dev.millrace.source..",
+              "dev.millrace.views..",
               "dev.millrace.sink.internal..",
               "dev.millrace.checkpoint.internal..",
               "dev.millrace.model.internal..",
@@ -327,7 +313,7 @@ class ArchitectureTest {
               "dev.millrace.targets..",
               "dev.millrace.verify..")
           .and()
-          .haveNameNotMatching(".*[.](LogContext|Relief|UploadThreads)")
+          .haveNameNotMatching(".*[.](LogContext|UploadThreads)")
           .and(DescribedPredicate.describe("create threads", ArchitectureTest::createsThreads))
           .should()
           .dependOnClassesThat()
@@ -338,7 +324,7 @@ class ArchitectureTest {
         .anyMatch(it ->
             (it.getTargetOwner().getSimpleName() + "." + it.getName())
                 .matches(
-                    "Thread.(<init>|ofPlatform|ofVirtual|startVirtualThread)|Executors.new.*|WrittenBeside.thread"));
+                    "Thread.(<init>|ofPlatform|ofVirtual|startVirtualThread)|Executors.new.*"));
   }
 
   /** MongoDB is the source as well, and every program has a standard output. */

@@ -1,8 +1,8 @@
 package dev.millrace.config;
 
-import dev.millrace.engine.CopyPlan;
-import dev.millrace.engine.CopyPlan.Snapshot;
 import dev.millrace.settings.Values;
+import dev.millrace.source.CopyPlan;
+import dev.millrace.source.CopyPlan.Snapshot;
 import dev.millrace.targets.Target;
 import java.util.Optional;
 

@@ -2,7 +2,7 @@ package dev.millrace.config;
 
 import dev.millrace.model.Namespace;
 import dev.millrace.settings.Secret;
-import dev.millrace.source.mongo.internal.connection.MongoLogins;
+import dev.millrace.source.mongo.connection.MongoLogins;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.millrace.config;
 
-import dev.millrace.engine.CopyPlan;
-import dev.millrace.engine.CopyPlan.HistoryLost;
-import dev.millrace.engine.CopyPlan.Snapshot;
 import dev.millrace.settings.Values;
 import dev.millrace.settings.Words;
+import dev.millrace.source.CopyPlan;
+import dev.millrace.source.CopyPlan.HistoryLost;
+import dev.millrace.source.CopyPlan.Snapshot;
 import java.util.List;
 import java.util.Optional;
 

@@ -2,10 +2,10 @@ package dev.millrace.config;
 
 import dev.millrace.checkpoint.internal.scope.FilterFingerprints;
 import dev.millrace.checkpoint.internal.scope.RecordedPrivateFields;
-import dev.millrace.engine.CopyPlan;
 import dev.millrace.model.LastingSetting;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.internal.KeptRows;
+import dev.millrace.source.CopyPlan;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.ScanLimit;
 import dev.millrace.source.StartFrom;

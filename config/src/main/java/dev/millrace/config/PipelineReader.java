@@ -1,13 +1,13 @@
 package dev.millrace.config;
 
 import dev.millrace.checkpoint.internal.PositionKeeper;
-import dev.millrace.engine.CopyPlan;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.model.Position;
 import dev.millrace.settings.Secret;
 import dev.millrace.settings.Values;
 import dev.millrace.settings.Words;
+import dev.millrace.source.CopyPlan;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
 import dev.millrace.source.Scanning;

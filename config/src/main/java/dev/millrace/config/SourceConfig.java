@@ -14,7 +14,7 @@ import dev.millrace.source.StartFrom;
 import dev.millrace.source.Subset;
 import dev.millrace.source.Views;
 import dev.millrace.source.mongo.MongoUri;
-import dev.millrace.source.mongo.Scope;
+import dev.millrace.source.mongo.options.Scope;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -1,11 +1,11 @@
 package dev.millrace.config;
 
-import dev.millrace.engine.CopyPlan;
-import dev.millrace.engine.CopyPlan.Snapshot;
 import dev.millrace.settings.IgnoredSetting;
 import dev.millrace.settings.Passwords;
 import dev.millrace.settings.Secret;
 import dev.millrace.settings.Values;
+import dev.millrace.source.CopyPlan;
+import dev.millrace.source.CopyPlan.Snapshot;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

@@ -2,10 +2,10 @@ package dev.millrace.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.engine.CopyPlan;
-import dev.millrace.engine.CopyPlan.HistoryLost;
-import dev.millrace.engine.CopyPlan.Snapshot;
 import dev.millrace.settings.Secret;
+import dev.millrace.source.CopyPlan;
+import dev.millrace.source.CopyPlan.HistoryLost;
+import dev.millrace.source.CopyPlan.Snapshot;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -2,6 +2,7 @@ package dev.millrace.connect;
 
 import dev.millrace.connect.offsets.DividedCollections;
 import dev.millrace.connect.offsets.Pointer;
+import dev.millrace.connect.plan.CapturePlan;
 import dev.millrace.connect.task.ConnectorState;
 import dev.millrace.connect.task.TaskCollections;
 import dev.millrace.connect.task.TaskShare;
@@ -14,8 +15,8 @@ import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Entry;
 import dev.millrace.source.CopySource.Span;
 import dev.millrace.source.mongo.MongoSourceOpener;
-import dev.millrace.source.mongo.MongoSourceOptions;
-import dev.millrace.source.mongo.Scope;
+import dev.millrace.source.mongo.options.MongoSourceOptions;
+import dev.millrace.source.mongo.options.Scope;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

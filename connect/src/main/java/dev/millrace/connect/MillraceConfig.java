@@ -1,5 +1,7 @@
 package dev.millrace.connect;
 
+import dev.millrace.connect.plan.CapturePlan;
+import dev.millrace.connect.plan.SourceLoadKeys;
 import dev.millrace.connect.record.MillraceFormat;
 import dev.millrace.connect.record.StructFormat;
 import dev.millrace.connect.record.TextForm;
@@ -10,9 +12,9 @@ import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
 import dev.millrace.source.StartFrom;
 import dev.millrace.source.Subset;
-import dev.millrace.source.mongo.MongoSourceOptions;
 import dev.millrace.source.mongo.MongoUri;
-import dev.millrace.source.mongo.Scope;
+import dev.millrace.source.mongo.options.MongoSourceOptions;
+import dev.millrace.source.mongo.options.Scope;
 import dev.millrace.targets.kafka.ChangeRecords;
 import dev.millrace.targets.kafka.settings.HeaderForm;
 import dev.millrace.targets.kafka.settings.TopicNames;

@@ -1,13 +1,14 @@
 package dev.millrace.connect;
 
 import dev.millrace.connect.offsets.OffsetRequest;
+import dev.millrace.connect.plan.CapturePlan;
 import dev.millrace.connect.task.ConnectAdvice;
 import dev.millrace.internal.log.LogWording;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.source.mongo.Preflight;
-import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import dev.millrace.source.mongo.connection.MongoFailures;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package dev.millrace.connect;
 
 import dev.millrace.connect.heartbeat.WorkerSettings;
 import dev.millrace.model.Namespace;
-import dev.millrace.source.mongo.Scope;
+import dev.millrace.source.mongo.options.Scope;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -16,7 +16,7 @@ import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
 import dev.millrace.model.Term;
-import dev.millrace.source.mongo.Scope;
+import dev.millrace.source.mongo.options.Scope;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;

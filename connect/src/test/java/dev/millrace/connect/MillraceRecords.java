@@ -1,5 +1,6 @@
 package dev.millrace.connect;
 
+import dev.millrace.connect.plan.CapturePlan;
 import dev.millrace.connect.record.OutgoingRecord;
 import dev.millrace.model.Batch;
 import dev.millrace.model.Change;

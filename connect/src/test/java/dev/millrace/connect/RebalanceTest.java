@@ -7,6 +7,7 @@ import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.ReplaceOptions;
 import dev.millrace.connect.offsets.DividedCollections;
+import dev.millrace.connect.plan.CapturePlan;
 import dev.millrace.connect.task.TaskCollections;
 import dev.millrace.lab.Lab;
 import dev.millrace.model.Namespace;

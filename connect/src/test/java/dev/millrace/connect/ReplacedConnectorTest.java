@@ -9,6 +9,7 @@ import dev.millrace.connect.debezium.DebeziumConfig;
 import dev.millrace.connect.debezium.DebeziumSourceConnector;
 import dev.millrace.connect.mongokafka.MongoKafkaConfig;
 import dev.millrace.connect.mongokafka.MongoKafkaSourceConnector;
+import dev.millrace.connect.plan.CapturePlan;
 import dev.millrace.connect.task.TaskCollections;
 import dev.millrace.lab.Lab;
 import dev.millrace.model.Checkpoint;

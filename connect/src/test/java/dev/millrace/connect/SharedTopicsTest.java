@@ -3,6 +3,7 @@ package dev.millrace.connect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.connect.mongokafka.MongoKafkaConfig;
+import dev.millrace.connect.plan.CapturePlan;
 import dev.millrace.model.Namespace;
 import java.util.Set;
 import java.util.stream.Collectors;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.millrace.connect.offsets.DividedCollections;
+import dev.millrace.connect.plan.CapturePlan;
 import dev.millrace.connect.task.TaskCollections;
 import dev.millrace.connect.task.TaskPipelines;
 import dev.millrace.connect.task.TaskShare;

@@ -10,6 +10,7 @@ import dev.millrace.connect.debezium.DebeziumSourceConnector;
 import dev.millrace.connect.heartbeat.Heartbeats;
 import dev.millrace.connect.mongokafka.MongoKafkaSourceConnector;
 import dev.millrace.connect.offsets.Entry;
+import dev.millrace.connect.plan.CapturePlan;
 import dev.millrace.connect.record.OutgoingRecord;
 import dev.millrace.lab.Lab;
 import dev.millrace.model.Change;

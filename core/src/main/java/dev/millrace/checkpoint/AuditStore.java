@@ -1,6 +1,5 @@
 package dev.millrace.checkpoint;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
@@ -15,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>With a store that lacks this ability, the audit begins again at each start.
  */
-@Unlisted
 public interface AuditStore {
   /** Reads the texts of all collections, without creating anything. */
   Map<Namespace, String> readAudit();

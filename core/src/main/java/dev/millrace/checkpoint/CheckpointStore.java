@@ -1,6 +1,5 @@
 package dev.millrace.checkpoint;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Term;
@@ -15,7 +14,6 @@ import org.bson.BsonTimestamp;
  * running and later calls then fail with {@code Transient}. The engine keeps a store open after
  * transient errors, so the store must reconnect by itself.
  */
-@Unlisted
 public interface CheckpointStore extends AutoCloseable {
   /**
    * The code of a {@code Transient} error of {@link #save} that restarts the pipeline. It means

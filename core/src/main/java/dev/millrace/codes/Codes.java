@@ -1,6 +1,5 @@
 package dev.millrace.codes;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Nearest;
 import dev.millrace.plugins.Plugins;
 import java.util.Comparator;
@@ -12,7 +11,6 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The catalogue of all error and warning codes of Millrace and its plugins. */
-@Unlisted
 public final class Codes {
   private static final int MAX_SUGGESTIONS = 3;
 

@@ -1,6 +1,5 @@
 package dev.millrace.deadletters;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Namespace;
 import java.util.HexFormat;
@@ -21,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * @param reason the error message
  * @param document as JSON; null in lists, for a delete, or if the target does not store it
  */
-@Unlisted
 public record DeadLetter(
     Namespace namespace,
     String id,

@@ -1,6 +1,5 @@
 package dev.millrace.deadletters;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Namespace;
 import java.util.LinkedHashSet;
 import java.util.Optional;
@@ -12,7 +11,6 @@ import java.util.Set;
  * @param collections empty for all collections
  * @param id empty for all documents
  */
-@Unlisted
 public record DeadLetterFilter(Set<Namespace> collections, Optional<String> id) {
   public static final DeadLetterFilter ALL = new DeadLetterFilter(Set.of(), Optional.empty());
 

@@ -1,6 +1,5 @@
 package dev.millrace.deadletters;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.model.Namespace;
 import java.util.Optional;
@@ -13,7 +12,6 @@ import org.bson.json.JsonReader;
  * Identifies a dead letter by the collection and id of the rejected document. A document has at
  * most one dead letter.
  */
-@Unlisted
 public record DeadLetterId(Namespace namespace, String id) {
   /** Returns a cursor for paging: a JSON array of the namespace and the id. */
   public String toText() {

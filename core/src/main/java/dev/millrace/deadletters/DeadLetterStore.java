@@ -1,6 +1,5 @@
 package dev.millrace.deadletters;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
@@ -17,7 +16,6 @@ import java.util.Optional;
  * its collection is deleted. {@link #discard} deletes only the dead letter: the target still lacks
  * the change.
  */
-@Unlisted
 public interface DeadLetterStore extends AutoCloseable {
   /** The largest page that callers request. */
   int PAGE = 1_000;

@@ -1,11 +1,9 @@
 package dev.millrace.deadletters;
 
-import dev.millrace.internal.Unlisted;
 import java.util.List;
 import java.util.Optional;
 
 /** The empty store of a target that Millrace has not written to yet. */
-@Unlisted
 public final class NoDeadLetters implements DeadLetterStore {
   @Override
   public long count(DeadLetterFilter which) {

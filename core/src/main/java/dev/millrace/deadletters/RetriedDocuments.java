@@ -1,6 +1,5 @@
 package dev.millrace.deadletters;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.Change;
 import dev.millrace.model.Namespace;
@@ -18,7 +17,6 @@ import org.bson.BsonValue;
  * retry does not count as a new rejection: its dead letter keeps its time and version, and one that
  * the user has discarded meanwhile is not stored again. Belongs to the delivering thread.
  */
-@Unlisted
 public final class RetriedDocuments {
   private static final int PAGE = 500;
 

@@ -1,6 +1,5 @@
 package dev.millrace.engine;
 
-import dev.millrace.internal.Unlisted;
 import java.time.Instant;
 
 /**
@@ -9,5 +8,4 @@ import java.time.Instant;
  * @param changes inserts, updates, replacements and deletes, without the documents of snapshots
  * @param last when the target stored the last one
  */
-@Unlisted
 public record CollectionActivity(long changes, Instant last) {}

@@ -1,6 +1,5 @@
 package dev.millrace.engine;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Namespace;
 import java.util.List;
 import org.bson.BsonValue;
@@ -9,7 +8,6 @@ import org.bson.BsonValue;
  * An operator's request to a running pipeline. Collections are named as in the configuration; only
  * {@link Add} accepts patterns.
  */
-@Unlisted
 public sealed interface CopyRequest {
   List<String> names();
 

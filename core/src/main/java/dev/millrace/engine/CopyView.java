@@ -1,6 +1,5 @@
 package dev.millrace.engine;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.advice.Shell;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CommitPoint;
@@ -18,7 +17,6 @@ import java.util.Optional;
  * @param commit the last commit point; its time is 0 before the first
  * @param waitingFor what the next commit point waits for; empty if nothing
  */
-@Unlisted
 public record CopyView(
     boolean active,
     boolean listed,

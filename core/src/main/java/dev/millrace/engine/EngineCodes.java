@@ -3,7 +3,6 @@ package dev.millrace.engine;
 import dev.millrace.codes.Code;
 import dev.millrace.codes.CodeSection;
 import dev.millrace.codes.Reaction;
-import dev.millrace.internal.Unlisted;
 import java.util.List;
 
 /**
@@ -12,7 +11,6 @@ import java.util.List;
  * @deprecated Public only for the service loader. Use {@link dev.millrace.codes.Codes#all}.
  */
 @Deprecated
-@Unlisted
 public final class EngineCodes implements CodeSection {
   @Override
   public String title() {

@@ -1,6 +1,5 @@
 package dev.millrace.engine;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
@@ -10,9 +9,8 @@ import java.util.Map;
  * What a run knew of its target when it ended. It stays true while the pipeline does not run,
  * unless a command changes the target.
  *
- * @param number as {@link Supervisor#runs} counts
+ * @param number as {@code Supervisor.runs} counts
  */
-@Unlisted
 public record LastRun(
     long number,
     Term term,

@@ -1,13 +1,11 @@
 package dev.millrace.engine;
 
 import dev.millrace.checkpoint.CheckpointStore;
-import dev.millrace.engine.internal.pipeline.TargetWatchdog;
-import dev.millrace.internal.Internal;
-import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.memory.MemoryShare;
 import dev.millrace.model.LastingSetting;
 import dev.millrace.model.Operation;
 import dev.millrace.sink.Sink;
+import dev.millrace.source.CopyPlan;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
 import dev.millrace.source.internal.holds.Holds;
@@ -31,7 +29,6 @@ import java.util.function.Supplier;
  * @param gather the longest pause between two reads of a steady stream; zero for none
  * @param holds the collections that must not be delivered; not part of the public API
  */
-@Unlisted
 public record PipelinePlan(
     String name,
     SourceOpener source,
@@ -123,7 +120,6 @@ public record PipelinePlan(
   }
 
   /** Returns a copy that delivers no document of a collection that is held back. */
-  @Internal
   public PipelinePlan holding(Holds collections) {
     return new PipelinePlan(
         name,
@@ -144,14 +140,13 @@ public record PipelinePlan(
   }
 
   /** Returns a copy whose buffers are limited by this share of the memory budget. */
-  @Internal
   public PipelinePlan within(MemoryShare share) {
     return with(sink, store, share);
   }
 
-  /** Returns a copy in which a watchdog times the calls of the sink and the checkpoint store. */
-  PipelinePlan watchedBy(TargetWatchdog.Connections watched) {
-    return with(() -> watched.sink(sink), () -> watched.store(store), memory);
+  /** Returns a copy that opens its sink and its checkpoint store with these. */
+  public PipelinePlan opening(Supplier<Sink> otherSink, Supplier<CheckpointStore> otherStore) {
+    return with(otherSink, otherStore, memory);
   }
 
   private PipelinePlan with(

@@ -3,8 +3,6 @@ package dev.millrace.engine;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.checkpoint.internal.scope.StoredSettings;
-import dev.millrace.internal.Internal;
-import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.advice.Shell;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
@@ -35,7 +33,6 @@ import java.util.zip.CRC32;
  * between. After a setting has changed, {@code @time.revision} follows its value until new
  * snapshots have rewritten the affected documents. This suffix records when the change happened.
  */
-@Unlisted
 public final class SettingChanges {
   public static final String CODE = "MR-SETTING-CHANGED";
 
@@ -89,7 +86,6 @@ public final class SettingChanges {
   }
 
   /** Replaces the stored settings that {@code keys} accepts, and leaves all others unchanged. */
-  @Internal
   public static Checkpoint replacing(
       Predicate<String> keys, Checkpoint stored, List<LastingSetting> settings) {
     StringJoiner next =

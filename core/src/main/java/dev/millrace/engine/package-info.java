@@ -1,8 +1,8 @@
 /**
- * Runs pipelines. A {@link Supervisor} takes a {@link PipelinePlan} and {@link CopyRequest}s, and
- * reports {@link PipelineState}, {@link PipelineMetrics} and {@link CopyView}.
+ * The values with which a pipeline is described and observed: its {@link PipelinePlan}, the {@link
+ * CopyRequest}s of operators, and its {@link PipelineState} and {@link CopyView}.
  *
- * <p>To read the implementation, begin with {@code internal.pipeline}, then {@code
- * internal.snapshot}.
+ * <p>To read the engine, begin with the package {@code supervisor}, then {@code pipeline}, then
+ * {@code snapshot}. Each uses only those after it.
  */
 package dev.millrace.engine;

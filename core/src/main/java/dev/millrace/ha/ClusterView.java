@@ -1,6 +1,5 @@
 package dev.millrace.ha;
 
-import dev.millrace.internal.Unlisted;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,7 +13,6 @@ import java.util.Optional;
  * @param logPosition the last entry of the elections' log that is known here
  * @param waitingFor as {@link Leadership#waitingFor}
  */
-@Unlisted
 public record ClusterView(
     String name,
     int size,

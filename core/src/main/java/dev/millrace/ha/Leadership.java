@@ -1,6 +1,5 @@
 package dev.millrace.ha;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.MillraceException;
 import java.util.Optional;
 
@@ -9,7 +8,6 @@ import java.util.Optional;
  * second writer; the {@link dev.millrace.model.Term} does. All pipelines of a process share one
  * object, so it must be thread-safe.
  */
-@Unlisted
 public interface Leadership extends AutoCloseable {
   /**
    * Waits until this instance is the leader. Never returns a {@link Lead} that is already lost.

@@ -1,9 +1,6 @@
 package dev.millrace.ha;
 
-import dev.millrace.internal.Unlisted;
-
 /** The leadership of a single instance, which is always the leader. */
-@Unlisted
 public final class SoloLeadership implements Leadership {
   /** A leadership that needs no election and is never lost. */
   public static final Lead LEAD =

@@ -5,8 +5,8 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Target;
 
 /**
- * Marks a method or a constructor that is public only for Millrace's own packages. Any release may
- * change it. A whole type of that kind belongs in a package named {@code internal}.
+ * Marks a method or a constructor of a type of the API that is public only for Millrace's own
+ * packages. Any release may change it.
  */
 @Documented
 @Target({ElementType.METHOD, ElementType.CONSTRUCTOR})

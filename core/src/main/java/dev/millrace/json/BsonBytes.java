@@ -1,6 +1,5 @@
 package dev.millrace.json;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.RawValue;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * not read: the array's length, or the terminator of the enclosing document. The methods check
  * their bounds and throw {@link MalformedBsonException}, never an index error.
  */
-@Unlisted
 public final class BsonBytes {
   public static final byte DOUBLE = 0x01;
   public static final byte STRING = 0x02;
@@ -68,7 +66,7 @@ public final class BsonBytes {
     return readInt64(bson, offset, bson.length);
   }
 
-  static long readInt64(byte[] bson, int offset, int limit) {
+  public static long readInt64(byte[] bson, int offset, int limit) {
     need(8, offset, limit);
     return (long) LONGS.get(bson, offset);
   }
@@ -243,13 +241,13 @@ public final class BsonBytes {
     }
   }
 
-  static void checkDepth(int depth, int offset) {
+  public static void checkDepth(int depth, int offset) {
     if (depth > MAX_DEPTH) {
       throw new MalformedBsonException("nested deeper than " + MAX_DEPTH + " levels", offset);
     }
   }
 
-  static MalformedBsonException unknownType(byte type, byte[] bson, int offset) {
+  public static MalformedBsonException unknownType(byte type, byte[] bson, int offset) {
     return FailedRow.isMarkBefore(bson, offset)
         ? MalformedBsonException.ofFailedRow()
         : new MalformedBsonException("unknown type 0x" + Integer.toHexString(type & 0xff), offset);

@@ -2,7 +2,6 @@ package dev.millrace.json;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import dev.millrace.internal.Unlisted;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.bson.types.Decimal128;
@@ -22,7 +21,6 @@ import org.bson.types.Decimal128;
  * Any other invalid input causes a {@link MalformedBsonException}. The buffer then holds part of
  * the document, and the caller must clear or truncate it.
  */
-@Unlisted
 public final class BsonJson {
   static final byte[][] NOTHING = {};
 

@@ -1,6 +1,5 @@
 package dev.millrace.json;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.RawValue;
 import java.nio.charset.StandardCharsets;
 import org.bson.BsonValue;
@@ -33,7 +32,6 @@ import org.bson.BsonValue;
  * {@link BsonJson} a key does not depend on the JDK's Unicode tables. Text that is not UTF-8 is
  * written with its exact bytes, as <code>{"$utf8":"base64"}</code>.
  */
-@Unlisted
 public final class CanonicalKey {
   private CanonicalKey() {}
 

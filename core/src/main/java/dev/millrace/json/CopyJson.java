@@ -2,7 +2,6 @@ package dev.millrace.json;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Change;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CommitPoint;
@@ -28,7 +27,6 @@ import dev.millrace.model.RawValue;
  *       clusterTime}, {@code consistent}, {@code reason} and {@code excluded}.
  * </ul>
  */
-@Unlisted
 public final class CopyJson {
   private static final byte[] OPEN_ROW = "{\"_id\": {\"_copy\": ".getBytes(US_ASCII);
   private static final byte[] ROW_TIME =

@@ -1,6 +1,5 @@
 package dev.millrace.json;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Event;
 import dev.millrace.model.RawValue;
 import java.nio.charset.StandardCharsets;
@@ -9,7 +8,6 @@ import java.nio.charset.StandardCharsets;
  * Writes a change event as JSON. It leaves out the fields that {@code showExpandedEvents} adds,
  * because Millrace requests those only for its own use.
  */
-@Unlisted
 public final class EventJson {
   private static final byte[][] LEFT_OUT = {
     "collectionUUID".getBytes(StandardCharsets.US_ASCII),

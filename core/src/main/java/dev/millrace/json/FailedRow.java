@@ -1,6 +1,5 @@
 package dev.millrace.json;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.RawValue;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -13,7 +12,6 @@ import org.bson.BsonValue;
  * the row's {@code _id} and a second field of an invalid BSON type, so no target can mistake it for
  * data. A target either stores it as a dead letter, or stops the pipeline.
  */
-@Unlisted
 public final class FailedRow {
   /** BSON has no type with this number. */
   private static final byte INVALID_TYPE = 0x7E;

@@ -1,12 +1,12 @@
 package dev.millrace.json;
 
 /** Formats times as ISO 8601, in UTC. */
-final class IsoTime {
+public final class IsoTime {
   /** The last millisecond of the year 9999. */
-  static final long LAST_MILLIS = 253_402_300_799_999L;
+  public static final long LAST_MILLIS = 253_402_300_799_999L;
 
   /** The first millisecond of the year 1. */
-  static final long FIRST_MILLIS = -62_135_596_800_000L;
+  public static final long FIRST_MILLIS = -62_135_596_800_000L;
 
   private static final int MILLIS_PER_DAY = 86_400_000;
 
@@ -18,7 +18,7 @@ final class IsoTime {
    * @param millis the time since the epoch; it must be in the years 1 to 9999
    * @return the fraction of the second, in milliseconds
    */
-  static int append(long millis, JsonBuffer out) {
+  public static int append(long millis, JsonBuffer out) {
     int day = (int) Math.floorDiv(millis, MILLIS_PER_DAY);
     int milliOfDay = Math.floorMod(millis, MILLIS_PER_DAY);
     // Years counted from March put the leap day last; 719,468 days lie between 0000-03-01 and 1970.

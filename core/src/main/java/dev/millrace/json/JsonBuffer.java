@@ -2,7 +2,6 @@ package dev.millrace.json;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import dev.millrace.internal.Unlisted;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -15,7 +14,6 @@ import java.util.Arrays;
  * <p>{@link #clear} releases an array of more than {@value #RETAINED_BYTES} bytes, so one huge
  * document does not occupy memory for the life of a stream.
  */
-@Unlisted
 public final class JsonBuffer {
   /** The largest array kept by {@link #clear}. */
   public static final int RETAINED_BYTES = 1 << 20;
@@ -214,7 +212,7 @@ public final class JsonBuffer {
    *
    * @return the first position after its NUL, which must be before the limit
    */
-  int name(byte[] bson, int offset, int limit) {
+  public int name(byte[] bson, int offset, int limit) {
     int at = offset;
     reserve(16);
     array[size++] = '"';
@@ -244,7 +242,7 @@ public final class JsonBuffer {
     return at + 1;
   }
 
-  void comma() {
+  public void comma() {
     reserve(2);
     array[size] = ',';
     array[size + 1] = ' ';
@@ -269,7 +267,7 @@ public final class JsonBuffer {
     size = s;
   }
 
-  void base64(byte[] bytes, int offset, int length) {
+  public void base64(byte[] bytes, int offset, int length) {
     reserve(Math.multiplyExact((length + 2) / 3, 4));
     byte[] a = array;
     int s = size;
@@ -297,7 +295,7 @@ public final class JsonBuffer {
   }
 
   /** Appends a non-negative value with exactly this many decimal digits, padded with zeros. */
-  void paddedNumber(long value, int length) {
+  public void paddedNumber(long value, int length) {
     reserve(length);
     putDigits(value, length);
   }

@@ -1,6 +1,5 @@
 package dev.millrace.json;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.ExactBson;
 import java.math.BigDecimal;
 import java.util.Base64;
@@ -38,7 +37,6 @@ import org.jspecify.annotations.Nullable;
  * only the last value of a repeated field name, and sorts the options of a regular expression. To
  * detect such a change, compare the result's canonical key with the input.
  */
-@Unlisted
 public final class KeyReader {
   /** Limits the recursion. MongoDB stores nothing that is nested deeper than 200 levels. */
   private static final int MAX_DEPTH = 250;

@@ -1,13 +1,10 @@
 package dev.millrace.json;
 
-import dev.millrace.internal.Unlisted;
-
 /**
  * The bytes are not valid BSON. For example, a length exceeds its document, a string lacks its
  * terminator, or a type is unknown. A retry cannot help, so the document should become a dead
  * letter.
  */
-@Unlisted
 public final class MalformedBsonException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -4,7 +4,7 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 
 /** Formats doubles and decimals as the driver does, with fast paths that give the same text. */
-final class Numbers {
+public final class Numbers {
   /** The largest number of 15 digits. A double preserves any number with that many digits. */
   private static final long MAX_EXACT = 999_999_999_999_999L;
 
@@ -25,7 +25,7 @@ final class Numbers {
   private Numbers() {}
 
   /** As {@link Double#toString(double)}, but with a plus sign before a positive exponent. */
-  static void append(double value, JsonBuffer out) {
+  public static void append(double value, JsonBuffer out) {
     double magnitude = Math.abs(value);
     if (magnitude >= 1e-3 && magnitude < 1e7) {
       // Fast path for at most seven digits before the point and six after it. No two decimals of up
@@ -75,7 +75,7 @@ final class Numbers {
    *
    * @return false for any other value; nothing is appended then
    */
-  static boolean appendShortDecimal(long high, long low, JsonBuffer out) {
+  public static boolean appendShortDecimal(long high, long low, JsonBuffer out) {
     if ((high & DECIMAL_SPECIAL) == DECIMAL_SPECIAL
         || (high & DECIMAL_HIGH_DIGITS) != 0
         || low < 0) {
@@ -109,7 +109,7 @@ final class Numbers {
    * Whether a double is sure to preserve the digits of this Decimal128: it has at most 15
    * significant digits, and is well within the range of doubles.
    */
-  static boolean isExactInDouble(long high, long low) {
+  public static boolean isExactInDouble(long high, long low) {
     boolean isSmall =
         (high & DECIMAL_SPECIAL) != DECIMAL_SPECIAL
             && (high & DECIMAL_HIGH_DIGITS) == 0
@@ -122,11 +122,11 @@ final class Numbers {
     return isSmall && digits <= MAX_EXACT && Math.abs(exponent) < 290;
   }
 
-  static boolean isDecimalNaN(long high) {
+  public static boolean isDecimalNaN(long high) {
     return (high & DECIMAL_NAN) == DECIMAL_NAN;
   }
 
-  static boolean isDecimalInfinite(long high) {
+  public static boolean isDecimalInfinite(long high) {
     return (high & DECIMAL_NAN) == DECIMAL_INFINITE;
   }
 

@@ -2,9 +2,7 @@ package dev.millrace.json;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import dev.millrace.internal.Internal;
 import dev.millrace.internal.JsonSpans;
-import dev.millrace.internal.Unlisted;
 import java.time.Instant;
 import java.util.UUID;
 import org.bson.types.Decimal128;
@@ -23,7 +21,6 @@ import org.bson.types.Decimal128;
  *       code with scope.
  * </ul>
  */
-@Unlisted
 public final class PlainJson {
   private static final byte[] TRUE = "true".getBytes(US_ASCII);
   private static final byte[] FALSE = "false".getBytes(US_ASCII);
@@ -51,7 +48,6 @@ public final class PlainJson {
   }
 
   /** As {@link #document}, and notes where its top-level objects and arrays are in the buffer. */
-  @Internal
   public static void documentWithSpans(byte[] bson, int offset, JsonBuffer out, JsonSpans nested) {
     int first = offset + 4;
     int last = BsonBytes.documentEnd(bson, offset, bson.length) - 1;
@@ -82,7 +78,8 @@ public final class PlainJson {
     return value(type, bson, offset, bson.length, out, 0);
   }
 
-  static int value(byte type, byte[] bson, int offset, int limit, JsonBuffer out, int depth) {
+  public static int value(
+      byte type, byte[] bson, int offset, int limit, JsonBuffer out, int depth) {
     return switch (type) {
       case BsonBytes.STRING, BsonBytes.JAVASCRIPT, BsonBytes.SYMBOL -> {
         int end = BsonBytes.stringEnd(bson, offset, limit);
@@ -200,7 +197,7 @@ public final class PlainJson {
     }
   }
 
-  static void objectId(byte[] bson, int offset, JsonBuffer out) {
+  public static void objectId(byte[] bson, int offset, JsonBuffer out) {
     out.ascii('"');
     out.hex(bson, offset, 12);
     out.ascii('"');
@@ -221,7 +218,7 @@ public final class PlainJson {
     return bson[offset + 4] == UUID && BsonBytes.readInt32(bson, offset) == UUID_BYTES;
   }
 
-  static void uuid(byte[] bson, int offset, JsonBuffer out) {
+  public static void uuid(byte[] bson, int offset, JsonBuffer out) {
     int at = offset + 5;
     for (int part : UUID_PARTS) {
       if (at > offset + 5) {

@@ -5,7 +5,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /** Reads UTF-8 as strictly as {@link String} does: no overlong forms, no surrogates. */
-final class Utf8 {
+public final class Utf8 {
   private static final VarHandle WORDS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
   private static final long ONES = 0x0101010101010101L;
@@ -73,7 +73,7 @@ final class Utf8 {
     return false;
   }
 
-  static boolean isValid(byte[] bytes, int from, int end) {
+  public static boolean isValid(byte[] bytes, int from, int end) {
     int at = from;
     while (at < end) {
       if (at + 8 <= end && ((long) WORDS.get(bytes, at) & HIGH_BITS) == 0) {

@@ -1,6 +1,5 @@
 package dev.millrace.model;
 
-import dev.millrace.internal.Unlisted;
 import java.util.Iterator;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +10,6 @@ import org.jspecify.annotations.Nullable;
  * <p>The reading thread passes a batch on as raw bytes, and the thread that iterates decodes it.
  * One thread must iterate over the batches in order, and only once over each.
  */
-@Unlisted
 public interface Batch {
   /**
    * Returns the changes, which are decoded during the iteration.

@@ -1,6 +1,5 @@
 package dev.millrace.model;
 
-import dev.millrace.internal.Unlisted;
 import java.util.Optional;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -17,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A row is the target's copy of a document.
  */
-@Unlisted
 public sealed interface Change {
   /** The affected collection. Its name is empty for a change of a whole database or pipeline. */
   Namespace namespace();

@@ -1,6 +1,5 @@
 package dev.millrace.model;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.internal.Exactness;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -31,7 +30,6 @@ import org.jspecify.annotations.Nullable;
  *     that time were delivered; null if unknown. A document can be newer than its update event,
  *     because it is looked up afterwards
  */
-@Unlisted
 public record Checkpoint(
     Position position,
     Term term,

@@ -1,13 +1,11 @@
 package dev.millrace.model;
 
-import dev.millrace.internal.Unlisted;
 import java.time.Instant;
 
 /**
  * Arithmetic on MongoDB's cluster times. A time is an unsigned 64-bit number: Unix seconds in the
  * upper half, and an increment in the lower. A plain {@code long} avoids an object for every event.
  */
-@Unlisted
 public final class ClusterTime {
   /** Stands for no time, and sorts before all real times. */
   public static final long NONE = 0;

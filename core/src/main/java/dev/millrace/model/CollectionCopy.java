@@ -1,6 +1,5 @@
 package dev.millrace.model;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.internal.FilterCheck;
 import java.util.List;
 import java.util.Objects;
@@ -22,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * @param estimated the number of documents when the snapshot began; -1 if unknown
  * @param recovery the state that a repair of the collection needs
  */
-@Unlisted
 public record CollectionCopy(
     @Nullable UUID uuid,
     Generation generation,

@@ -1,6 +1,5 @@
 package dev.millrace.model;
 
-import dev.millrace.internal.Unlisted;
 import java.util.List;
 
 /**
@@ -16,7 +15,6 @@ import java.util.List;
  * @param excluded the collections that the operator has removed from the running pipeline; the
  *     commit point does not cover them
  */
-@Unlisted
 public record CommitPoint(long time, boolean consistent, String reason, List<String> excluded) {
   public CommitPoint {
     excluded = List.copyOf(excluded);

@@ -1,6 +1,5 @@
 package dev.millrace.model;
 
-import dev.millrace.internal.Unlisted;
 import java.util.Collections;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -34,7 +33,6 @@ import org.bson.BsonTimestamp;
  *     as {@code on_drop: keep}. They are stored so that a command that lacks the configuration file
  *     can respect them
  */
-@Unlisted
 public record CopyState(
     boolean active,
     long revision,

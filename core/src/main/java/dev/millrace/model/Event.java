@@ -1,6 +1,5 @@
 package dev.millrace.model;
 
-import dev.millrace.internal.Unlisted;
 import java.util.Optional;
 import java.util.UUID;
 import org.bson.BsonTimestamp;
@@ -19,7 +18,6 @@ import org.bson.RawBsonDocument;
  * @param inTransaction whether the event is part of a transaction. On each shard, the events of a
  *     transaction share one cluster time.
  */
-@Unlisted
 public record Event(
     RawValue raw,
     Operation operation,

@@ -1,6 +1,5 @@
 package dev.millrace.model;
 
-import dev.millrace.internal.Unlisted;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharsetDecoder;
@@ -31,7 +30,6 @@ import org.bson.io.ByteBufferBsonInput;
  * never yields. Extended JSON keeps these. The driver does not restore the bytes, so a command or
  * filter with an {@code _id} must be converted with {@link #encode}.
  */
-@Unlisted
 public final class ExactBson {
   private static final int ESCAPE = 0xdc00;
   private static final char REPLACEMENT = 0xfffd;

@@ -1,6 +1,5 @@
 package dev.millrace.model;
 
-import dev.millrace.internal.Unlisted;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 
@@ -8,7 +7,6 @@ import org.bson.BsonInt32;
  * Checks the format version of stored state. The version increases when older releases of Millrace
  * could no longer read the state. State without a version has version 1.
  */
-@Unlisted
 public final class Format {
   public static final int FIRST = 1;
 

@@ -1,6 +1,5 @@
 package dev.millrace.model;
 
-import dev.millrace.internal.Unlisted;
 import java.util.OptionalLong;
 
 /**
@@ -16,7 +15,6 @@ import java.util.OptionalLong;
  * @param since the snapshot reads at or after this 64-bit cluster time. So a row that was last
  *     written before it belongs to an older generation.
  */
-@Unlisted
 public record Generation(String id, long since) {
   /** The generation of a collection that never had a snapshot. */
   public static final Generation NONE = new Generation("", 0);

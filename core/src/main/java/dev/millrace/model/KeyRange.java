@@ -1,6 +1,5 @@
 package dev.millrace.model;
 
-import dev.millrace.internal.Unlisted;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * @param done the last {@code _id} that was delivered; null before the first chunk
  * @param complete whether the whole range was delivered
  */
-@Unlisted
 public record KeyRange(
     @Nullable BsonValue from, @Nullable BsonValue to, @Nullable BsonValue done, boolean complete) {
   /** The range of all {@code _id}s. */

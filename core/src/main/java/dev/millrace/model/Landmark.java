@@ -1,6 +1,5 @@
 package dev.millrace.model;
 
-import dev.millrace.internal.Unlisted;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonTimestamp;
@@ -12,7 +11,6 @@ import org.bson.BsonTimestamp;
  * @param time the cluster time of a change event or an oplog entry
  * @param database the database of the event; {@link #OPLOG} for an entry that may have no event
  */
-@Unlisted
 public record Landmark(long time, String database) {
   /** The database that contains the oplog. It has no change events. */
   public static final String OPLOG = "local";

@@ -1,6 +1,5 @@
 package dev.millrace.model;
 
-import dev.millrace.internal.Unlisted;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,7 +8,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param path as in {@code FieldRules}
  */
-@Unlisted
 public record MissingField(String path, Cause cause) implements Comparable<MissingField> {
 
   /** A field with several causes gets the advice for the first. */

@@ -1,12 +1,10 @@
 package dev.millrace.model;
 
-import dev.millrace.internal.Unlisted;
 import java.util.Collection;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
 /** Matches collection names against patterns in which {@code *} stands for any text. */
-@Unlisted
 public final class NamePattern {
   private NamePattern() {}
 

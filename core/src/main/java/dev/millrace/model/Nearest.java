@@ -1,13 +1,11 @@
 package dev.millrace.model;
 
-import dev.millrace.internal.Unlisted;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Locale;
 import java.util.Optional;
 
 /** Guesses which known word a misspelt one was meant to be. */
-@Unlisted
 public final class Nearest {
   private Nearest() {}
 

@@ -1,11 +1,9 @@
 package dev.millrace.model;
 
-import dev.millrace.internal.Unlisted;
 import java.util.Locale;
 import java.util.Optional;
 
 /** The kind of a change event. {@link #wireName} is MongoDB's {@code operationType}. */
-@Unlisted
 public enum Operation {
   INSERT("insert"),
   UPDATE("update"),

@@ -1,6 +1,5 @@
 package dev.millrace.model;
 
-import dev.millrace.internal.Unlisted;
 import java.util.HexFormat;
 import java.util.Locale;
 import org.bson.BsonBinary;
@@ -28,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  * @param typeBits the token's {@code _typeBits}, which the server adds for some document keys and
  *     requires on resuming; null if there are none
  */
-@Unlisted
 public record Position(String data, @Nullable BsonBinary typeBits) implements Comparable<Position> {
   private static final int TIME_OFFSET = 2;
   private static final int VERSION_OFFSET = 18;

@@ -1,6 +1,5 @@
 package dev.millrace.model;
 
-import dev.millrace.internal.Unlisted;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -22,7 +21,6 @@ import org.bson.codecs.DecoderContext;
  * @param length the value's size in bytes
  */
 @SuppressWarnings("ArrayRecordComponent") // a view: arrays are compared by identity on purpose
-@Unlisted
 public record RawValue(byte type, byte[] bytes, int offset, int length) {
   /**
    * The offset of the value in a document whose only field has an empty name. It follows the

@@ -1,6 +1,5 @@
 package dev.millrace.model;
 
-import dev.millrace.internal.Unlisted;
 import java.util.List;
 
 /**
@@ -11,7 +10,6 @@ import java.util.List;
  * @param encoded the text to store, with its tag. What follows the tag decides nothing, so a
  *     release may reword it
  */
-@Unlisted
 public record Reason(Kind kind, String encoded) {
   /** The reason of a collection that is not suspended, blocked or left out. */
   public static final Reason NONE = other("");

@@ -1,6 +1,5 @@
 package dev.millrace.model;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.internal.FilterCheck;
 import java.util.UUID;
 import org.bson.BsonBinary;
@@ -37,7 +36,6 @@ import org.jspecify.annotations.Nullable;
  * @param sharedIdsFoundBy the id of the last snapshot that has left out documents, because several
  *     shards have the same {@code _id}; null once a later snapshot has found no such document
  */
-@Unlisted
 public record Recovery(
     @Nullable UUID origin,
     boolean removalRequested,

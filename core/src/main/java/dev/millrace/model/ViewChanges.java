@@ -1,6 +1,5 @@
 package dev.millrace.model;
 
-import dev.millrace.internal.Unlisted;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +15,5 @@ import org.jspecify.annotations.Nullable;
  * @param outdated the views that need a snapshot, because Millrace cannot tell which of their rows
  *     the events affect
  */
-@Unlisted
 public record ViewChanges(
     @Nullable Landmark lastEvent, List<Change.Renewed> rows, Set<Namespace> outdated) {}

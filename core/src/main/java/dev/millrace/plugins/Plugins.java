@@ -1,6 +1,5 @@
 package dev.millrace.plugins;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.log.Warning;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -30,7 +29,6 @@ import java.util.zip.ZipFile;
  *
  * <p>A plugin that cannot be used is skipped with a warning, and does not affect the others.
  */
-@Unlisted
 public final class Plugins {
   /** The system property that names the plugin folder. The launcher sets it. */
   public static final String PROPERTY = "millrace.plugins";

@@ -2,7 +2,6 @@ package dev.millrace.settings;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.millrace.internal.Unlisted;
 import java.net.URLDecoder;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,7 +12,6 @@ import java.util.Optional;
  * Splits an address, to find its parts that have no effect. Unlike {@link java.net.URI}, it accepts
  * any text, such as an address with several hosts.
  */
-@Unlisted
 public final class AddressParts {
   private final String login;
   private final String place;

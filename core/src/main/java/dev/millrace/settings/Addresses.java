@@ -1,10 +1,8 @@
 package dev.millrace.settings;
 
-import dev.millrace.internal.Unlisted;
 import java.util.regex.Pattern;
 
 /** Detects passwords and other secrets in addresses. */
-@Unlisted
 public final class Addresses {
   /** Advice to append to the description of an expected address. */
   public static final String ENCODING =

@@ -1,6 +1,5 @@
 package dev.millrace.settings;
 
-import dev.millrace.internal.Unlisted;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.MathContext;
@@ -16,7 +15,6 @@ import org.bson.BsonValue;
 import org.bson.types.Decimal128;
 
 /** What an unquoted scalar means in the core schema of YAML 1.2.2, section 10.3.2. */
-@Unlisted
 public final class CoreSchema {
   private static final Pattern DECIMAL = Pattern.compile("[-+]?[0-9]+");
   private static final Pattern OCTAL = Pattern.compile("0o[0-7]+");

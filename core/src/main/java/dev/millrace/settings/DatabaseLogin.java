@@ -1,11 +1,9 @@
 package dev.millrace.settings;
 
-import dev.millrace.internal.Unlisted;
 import java.util.List;
 import java.util.Optional;
 
 /** A database login that the configuration gives separately from the address. */
-@Unlisted
 public record DatabaseLogin(String user, Secret password) {
   private static final Setting<String> USER =
       Setting.text("user", "with `password`, overrides the login in the address.", "a user name")

@@ -1,6 +1,5 @@
 package dev.millrace.settings;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Finding;
 
@@ -11,7 +10,6 @@ import dev.millrace.model.Finding;
  * @param reason the clause that follows "because" in the warning
  * @param remedy what to type, as a sentence without its period
  */
-@Unlisted
 public record IgnoredSetting(String part, String reason, String remedy) {
   public static final String CODE = "MR-SETTING-IGNORED";
 

@@ -1,6 +1,5 @@
 package dev.millrace.settings;
 
-import dev.millrace.internal.Unlisted;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -9,7 +8,6 @@ import java.util.regex.Pattern;
  * Finds passwords in a value that a user has put in the wrong place, so that a message can quote
  * the rest. The value need not be a valid address; an unclear one is hidden generously.
  */
-@Unlisted
 public final class Passwords {
   private static final String HIDDEN = "***";
 

@@ -1,7 +1,6 @@
 package dev.millrace.settings;
 
 import dev.millrace.internal.NumberRange;
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Operation;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -19,7 +18,6 @@ import java.util.stream.Collectors;
 import org.bson.BsonTimestamp;
 
 /** Parses the values of settings. Each parser returns empty for an invalid text. */
-@Unlisted
 public final class Values {
   public static final String DURATION = "a duration such as 300ms, 10s, 5m or PT10S";
   public static final String BYTES = "a size such as 512KiB, 32MiB or 1GB";

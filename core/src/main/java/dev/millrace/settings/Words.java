@@ -1,6 +1,5 @@
 package dev.millrace.settings;
 
-import dev.millrace.internal.Unlisted;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -11,7 +10,6 @@ import java.util.function.Function;
  * Parses an enum's constants as a configuration names them: {@code POST_IMAGE} is {@code
  * post_image}. Letter case is ignored.
  */
-@Unlisted
 public record Words<E extends Enum<E>>(List<E> constants) implements Function<String, Optional<E>> {
   public static <E extends Enum<E>> Words<E> of(Class<E> type) {
     return new Words<>(Arrays.asList(type.getEnumConstants()));

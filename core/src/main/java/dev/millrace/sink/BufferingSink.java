@@ -1,6 +1,5 @@
 package dev.millrace.sink;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Checkpoint;
 import java.time.Duration;
 
@@ -15,7 +14,6 @@ import java.time.Duration;
  * start of a snapshot), when an operator's request waits for its changes to be stored, and before
  * the pipeline stops.
  */
-@Unlisted
 public interface BufferingSink extends Sink {
   /** The longest time that a written batch waits for its commit to begin. */
   Duration commitInterval();

@@ -1,13 +1,11 @@
 package dev.millrace.sink;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Change;
 
 /**
  * A batch that counts its changes and bytes, and is full when either reaches a limit. It accepts
  * more than that, so that a transaction of the source stays whole.
  */
-@Unlisted
 public abstract class CountingParcel implements Parcel {
   private final int fullChanges;
   private final long fullBytes;

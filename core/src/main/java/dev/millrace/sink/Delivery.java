@@ -1,12 +1,10 @@
 package dev.millrace.sink;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.MillraceException;
 
 /** A batch in flight. */
 @FunctionalInterface
-@Unlisted
 public interface Delivery {
   /**
    * Waits until the target has stored the whole batch. Called once. Fails if the thread is

@@ -1,6 +1,5 @@
 package dev.millrace.sink;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.MillraceException;
@@ -10,7 +9,6 @@ import dev.millrace.model.MillraceException;
  * thread fills the batch while the previous batch is still being written ("in flight"). A batch is
  * sent at most once.
  */
-@Unlisted
 public interface Parcel {
   /**
    * Converts a change and adds it, without keeping a reference to its bytes. After an error, the

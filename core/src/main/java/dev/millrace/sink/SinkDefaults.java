@@ -1,6 +1,5 @@
 package dev.millrace.sink;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Finding;
@@ -15,7 +14,6 @@ import java.util.stream.Collectors;
 import org.bson.BsonValue;
 
 /** What the engine assumes of a {@link Sink} that implements only the required methods. */
-@Unlisted
 public interface SinkDefaults {
   /**
    * Whether the target can receive the snapshot of a collection together with its changes. Return

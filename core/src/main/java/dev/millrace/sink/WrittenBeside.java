@@ -1,6 +1,5 @@
 package dev.millrace.sink;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import java.util.concurrent.CancellationException;
@@ -9,7 +8,6 @@ import java.util.concurrent.Future;
 import java.util.function.Function;
 
 /** Helps a sink to write on a background thread, while the engine converts the next batch. */
-@Unlisted
 public final class WrittenBeside {
   private WrittenBeside() {}
 

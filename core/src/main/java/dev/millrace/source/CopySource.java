@@ -1,13 +1,11 @@
 package dev.millrace.source;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.model.Reason;
-import dev.millrace.model.internal.CollectionEnd;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  * ClusterTime#NONE}. Every method throws {@link MillraceException} if the source cannot be reached,
  * and may be called again afterwards.
  */
-@Unlisted
 public interface CopySource extends AutoCloseable {
   /**
    * Returns a time at or after every acknowledged write, and makes the position of the change

@@ -1,9 +1,6 @@
 package dev.millrace.source;
 
-import dev.millrace.internal.Unlisted;
-
 /** Where the document of an update comes from. */
-@Unlisted
 public enum FullDocument {
   /**
    * The current document, looked up when the event is read. There is none if it was deleted since.

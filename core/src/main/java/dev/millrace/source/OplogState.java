@@ -1,7 +1,5 @@
 package dev.millrace.source;
 
-import dev.millrace.internal.Unlisted;
-
 /**
  * The oplog of one member at one moment. Times are seconds of cluster time.
  *
@@ -10,7 +8,6 @@ import dev.millrace.internal.Unlisted;
  * @param maxBytes the size above which MongoDB removes old entries; 0 if unknown
  * @param retentionSeconds MongoDB keeps younger entries whatever the size; 0 if none or unknown
  */
-@Unlisted
 public record OplogState(
     String member,
     long oldestSeconds,

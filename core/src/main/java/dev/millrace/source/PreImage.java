@@ -1,9 +1,6 @@
 package dev.millrace.source;
 
-import dev.millrace.internal.Unlisted;
-
 /** Whether events include the pre-image, which is the document before the change. */
-@Unlisted
 public enum PreImage {
   OFF("off"),
   WHEN_AVAILABLE("whenAvailable"),

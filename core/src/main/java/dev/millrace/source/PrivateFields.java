@@ -1,6 +1,5 @@
 package dev.millrace.source;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
 import java.util.HexFormat;
@@ -16,7 +15,6 @@ import java.util.regex.Pattern;
  * @param asWritten the fields and collections whose rules the user means as they are written, so
  *     that Millrace holds nothing back for them
  */
-@Unlisted
 public record PrivateFields(List<Field> fields, String hashKey, List<String> asWritten) {
   public static final PrivateFields NONE = new PrivateFields(List.of(), "");
 

@@ -1,6 +1,5 @@
 package dev.millrace.source;
 
-import dev.millrace.internal.Unlisted;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 
@@ -10,7 +9,6 @@ import java.time.temporal.ChronoUnit;
  *
  * @param every the pause between the end of one scan and the start of the next
  */
-@Unlisted
 public record Scanning(When when, Duration every) {
   public static final Scanning NEVER = new Scanning(When.NEVER, Duration.ofMinutes(1));
 

@@ -1,6 +1,5 @@
 package dev.millrace.source;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Batch;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Landmark;
@@ -14,7 +13,6 @@ import java.util.function.DoubleSupplier;
  * An open change stream. One thread uses it, but any thread may call {@link #close}, which makes a
  * waiting {@link #poll} fail. After an error, the engine closes it and opens a new one.
  */
-@Unlisted
 public interface Source extends AutoCloseable {
   /** The start position. {@link #poll} returns all changes after it, in order. */
   Position opened();

@@ -1,13 +1,11 @@
 package dev.millrace.source;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.MillraceException;
 import java.util.Optional;
 
 /** Opens a {@link Source}, with connections of its own, each time one is needed. */
-@Unlisted
 public interface SourceOpener {
   /**
    * Opens the stream after the checkpoint or, without one, at {@code first}.

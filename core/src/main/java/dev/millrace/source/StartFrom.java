@@ -1,11 +1,9 @@
 package dev.millrace.source;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Position;
 import org.bson.BsonTimestamp;
 
 /** Where a pipeline without a stored position begins. */
-@Unlisted
 public sealed interface StartFrom {
   /** Begins with the first change after the stream was opened. */
   record Now() implements StartFrom {}

@@ -1,6 +1,5 @@
 package dev.millrace.source;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +21,6 @@ import org.bson.BsonValue;
  *     applies. Methods such as {@code filter} and {@code isFiltering} ignore the rules, so call
  *     them on the result of {@link #of}.
  */
-@Unlisted
 public record Subset(BsonDocument filter, BsonDocument projection, List<Rule> rules) {
   public static final Subset ALL = new Subset(new BsonDocument(), new BsonDocument());
 

@@ -1,6 +1,5 @@
 package dev.millrace.source;
 
-import dev.millrace.internal.Unlisted;
 import java.util.List;
 import java.util.Map;
 import org.bson.BsonDocument;
@@ -13,7 +12,6 @@ import org.bson.BsonDocument;
  * @param defined the views that Millrace's configuration defines, by name. A view that is only in
  *     {@code names} has its definition in MongoDB.
  */
-@Unlisted
 public record Views(List<String> names, Map<String, Definition> defined) {
   public static final Views NONE = new Views(List.of(), Map.of());
 

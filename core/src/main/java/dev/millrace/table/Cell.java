@@ -1,6 +1,5 @@
 package dev.millrace.table;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.table.internal.ExactValue;
 import dev.millrace.table.internal.FlattenedObject;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  *     {@code FlattenedObject}, and the optional cell of a null a {@code NullValue}. Null if no
  *     column can hold the value.
  */
-@Unlisted
 public record Cell(String field, ColumnType type, @Nullable Object value) {
   private static final long OBJECT_BYTES = 64;
 

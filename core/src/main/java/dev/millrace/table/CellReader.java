@@ -1,7 +1,6 @@
 package dev.millrace.table;
 
 import dev.millrace.internal.JsonSpans;
-import dev.millrace.internal.Unlisted;
 import dev.millrace.json.BsonBytes;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.PlainJson;
@@ -24,7 +23,6 @@ import org.bson.types.Decimal128;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the fields of documents to column values. Not thread-safe. */
-@Unlisted
 public final class CellReader {
   /**
    * The size of the cache of fields, whose names repeat in most documents. It must be a power of

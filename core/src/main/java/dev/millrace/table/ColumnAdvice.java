@@ -1,7 +1,5 @@
 package dev.millrace.table;
 
-import dev.millrace.internal.Internal;
-import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.advice.Shell;
 import dev.millrace.internal.log.Phrase;
 import dev.millrace.model.MissingField;
@@ -13,7 +11,6 @@ import dev.millrace.model.Namespace;
  * <p>The advice names a command, not a type. A target sees only some values, whereas the command
  * reads every document before it chooses the type.
  */
-@Unlisted
 public final class ColumnAdvice {
   private static final String RETYPE = "millrace tables upgrade --retype";
   private static final String SEARCH =
@@ -26,7 +23,6 @@ public final class ColumnAdvice {
    *
    * @param field its path, as in {@link FieldRules}
    */
-  @Internal
   public static Phrase phrase(Namespace namespace, String field) {
     return phrase(namespace, MissingField.of(field));
   }

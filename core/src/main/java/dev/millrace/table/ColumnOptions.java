@@ -1,7 +1,5 @@
 package dev.millrace.table;
 
-import dev.millrace.internal.Internal;
-import dev.millrace.internal.Unlisted;
 import dev.millrace.json.JsonMode;
 import dev.millrace.settings.IgnoredSetting;
 import dev.millrace.settings.Setting;
@@ -22,7 +20,6 @@ import java.util.stream.Stream;
  * @param declared the field types that the source knows
  * @param storesRest whether the column {@code document} has only what the other columns lack
  */
-@Unlisted
 public record ColumnOptions(
     Optional<Choice> chosen,
     boolean plainJson,
@@ -108,7 +105,6 @@ public record ColumnOptions(
   }
 
   /** As {@link #in(Settings)}, for a target whose {@code types} accepts further names. */
-  @Internal
   public static ColumnOptions in(Settings settings, TypeNames typeNames) {
     ColumnOptions options = read(settings, true, typeNames);
     if (settings.get(DOCUMENT) == Content.WHOLE) {

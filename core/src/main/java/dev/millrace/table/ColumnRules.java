@@ -1,6 +1,5 @@
 package dev.millrace.table;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
 import dev.millrace.settings.Setting;
@@ -23,7 +22,6 @@ import java.util.function.Function;
  *     with or without the database.
  * @param retyped types from the command line, by collection and field path
  */
-@Unlisted
 public record ColumnRules(
     FieldRules usual,
     Map<String, FieldRules> named,

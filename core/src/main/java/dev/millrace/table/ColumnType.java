@@ -1,6 +1,5 @@
 package dev.millrace.table;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.settings.Words;
 import dev.millrace.table.internal.NullValue;
@@ -11,7 +10,6 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The type of a field's column. Targets store the names of these constants. */
-@Unlisted
 public enum ColumnType {
   /** Any number, including NaN and the infinities. */
   NUMBER,

@@ -1,6 +1,5 @@
 package dev.millrace.table;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
@@ -16,7 +15,6 @@ import java.util.UUID;
  * @param written grows with each of the pipeline's transactions. Targets with the column {@code
  *     changed_at} use its highest value, in microseconds
  */
-@Unlisted
 public record DataMark(String place, long written) {
   /** Returns the mark in the target's own checkpoint, or a new mark if there is none. */
   public static DataMark of(Optional<Checkpoint> own) {

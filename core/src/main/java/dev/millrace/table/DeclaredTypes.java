@@ -1,6 +1,5 @@
 package dev.millrace.table;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
@@ -12,7 +11,6 @@ import java.util.Set;
  * What the source knows about the fields of its collections, for targets that give them columns.
  */
 @FunctionalInterface
-@Unlisted
 public interface DeclaredTypes extends AutoCloseable {
   /** Declares no types for any collection. */
   DeclaredTypes NONE = namespace -> Map.of();

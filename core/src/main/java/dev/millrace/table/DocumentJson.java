@@ -1,6 +1,5 @@
 package dev.millrace.table;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.json.BsonJson;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.JsonMode;
@@ -8,7 +7,6 @@ import dev.millrace.json.PlainJson;
 
 /** The JSON format in which a table stores documents. */
 @FunctionalInterface
-@Unlisted
 public interface DocumentJson {
   /** Plain JSON, without the type wrappers of Extended JSON. */
   DocumentJson PLAIN = PlainJson::document;

@@ -1,6 +1,5 @@
 package dev.millrace.table;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.json.KeyReader;
 import java.util.Optional;
@@ -12,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  * Recovers a document's {@code _id} from the key of its row or dead letter. It reverses {@link
  * RowKey}.
  */
-@Unlisted
 public final class DocumentKey {
   private DocumentKey() {}
 

@@ -1,6 +1,5 @@
 package dev.millrace.table;
 
-import dev.millrace.internal.Unlisted;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,7 +29,6 @@ import java.util.regex.Pattern;
  * @param sqlTypes the configured types that only the database knows, such as {@code vector(384)},
  *     by path. In {@code types} these paths have JSON, so that their values arrive whole
  */
-@Unlisted
 public record FieldRules(
     int flatten,
     boolean snakeCase,

@@ -1,6 +1,5 @@
 package dev.millrace.table;
 
-import dev.millrace.internal.Unlisted;
 import java.util.List;
 
 /**
@@ -11,7 +10,6 @@ import java.util.List;
  * @param cells the element's fields. An element that is not an object has one cell, named {@value
  *     #VALUE}
  */
-@Unlisted
 public record Item(String array, int position, List<Cell> cells) {
   /** The field name for an array element that is not an object. */
   public static final String VALUE = "value";

@@ -1,6 +1,5 @@
 package dev.millrace.table;
 
-import dev.millrace.internal.Unlisted;
 import java.util.Optional;
 
 /**
@@ -9,5 +8,4 @@ import java.util.Optional;
  * @param name a description for messages, such as {@code column price}
  * @param advice what the user must do; empty if the next write of a row restores it
  */
-@Unlisted
 public record MissingPart(String name, Optional<String> advice) {}

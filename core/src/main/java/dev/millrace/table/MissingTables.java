@@ -1,6 +1,5 @@
 package dev.millrace.table;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
@@ -9,7 +8,6 @@ import dev.millrace.model.Namespace;
 import java.util.Set;
 
 /** Schedules a new snapshot of the collections whose tables are missing at a start. */
-@Unlisted
 public final class MissingTables {
   private final String sink;
   private final String code;

@@ -1,6 +1,5 @@
 package dev.millrace.table;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.MissingField;
 import dev.millrace.model.MissingField.Cause;
 import dev.millrace.model.Namespace;
@@ -20,7 +19,6 @@ import java.util.stream.Collectors;
  * by collection and field. The result is safe to print or export: it has a limited number of
  * fields, and none whose name looks like data. Thread-safe.
  */
-@Unlisted
 public final class MissingValues {
   /** Replaces a field name that looks like data, and stands for all fields beyond the limit. */
   public static final String UNNAMED = "*";

@@ -1,6 +1,5 @@
 package dev.millrace.table;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.log.Phrase;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Finding;
@@ -18,7 +17,6 @@ import java.util.stream.Collectors;
 /**
  * Warnings about tables and columns that have other names than a reader of the settings expects.
  */
-@Unlisted
 public final class NameWarnings {
   public static final String KEPT = "MR-NAMES-KEPT";
   public static final String SHARED = "MR-NAME-SHARED";

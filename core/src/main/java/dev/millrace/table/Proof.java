@@ -1,6 +1,5 @@
 package dev.millrace.table;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.ExactBson;
 import dev.millrace.model.Format;
@@ -31,7 +30,6 @@ import org.bson.BsonValue;
  * @param complete false if {@code open} lacks some of those ids. The proof then allows no document
  *     to be skipped, but still replaces older proofs.
  */
-@Unlisted
 public record Proof(Mark mark, String scope, List<BsonValue> open, boolean complete) {
   /**
    * The size limit of the ids in {@code open}, enough for about 20,000 ObjectIds. The list must

@@ -1,6 +1,5 @@
 package dev.millrace.table;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Namespace;
 import java.util.Map;
 import java.util.Set;
@@ -14,7 +13,6 @@ import org.bson.BsonValue;
  * <p>A method throws {@link dev.millrace.model.MillraceException} if a server does not answer. If a
  * server refuses to show its history of changes, the method reports that to {@link Doubts}.
  */
-@Unlisted
 public interface Proofs {
   /** Receives each collection whose proof cannot be used, so that it is compared completely. */
   @FunctionalInterface

@@ -1,6 +1,5 @@
 package dev.millrace.table;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Failure;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +10,6 @@ import java.util.concurrent.Semaphore;
  * Divides the rows that a {@link TableView} reads into batches of limited size. The sizes of the
  * documents are no guide: a row can be much larger than its document, or have none.
  */
-@Unlisted
 public final class RowBatches {
   private static final long BATCH_BYTES = 4L << 20;
 

@@ -1,6 +1,5 @@
 package dev.millrace.table;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.RawValue;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * @param document the document itself if the row has no JSON yet, because its table stores only
  *     what the columns lack, or if {@link DocumentJson#keepsBson} asks for it; otherwise null
  */
-@Unlisted
 public record RowFields(List<Cell> cells, List<Item> items, @Nullable RawValue document) {
   public static final RowFields NONE = new RowFields(List.of(), List.of());
 

@@ -1,6 +1,5 @@
 package dev.millrace.table;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.RawValue;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +15,6 @@ import org.bson.BsonValue;
  * CanonicalKey}. If that is too long for the database's index, or has characters that the database
  * cannot store, the key is its hash: <code>{"$sha256":"…"}</code>. No canonical key has this form.
  */
-@Unlisted
 public final class RowKey {
   private RowKey() {}
 

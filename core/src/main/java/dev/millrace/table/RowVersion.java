@@ -1,6 +1,5 @@
 package dev.millrace.table;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.json.BsonBytes;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Event;
@@ -22,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * MongoDB's key string encoding: {@code 29} is 0, and {@code 2B}, {@code 2C} and so on are followed
  * by one, two or more bytes that hold twice the number.
  */
-@Unlisted
 public final class RowVersion {
   private static final byte[] DATA = {'_', 'd', 'a', 't', 'a'};
   private static final int TIME_AT = 2;

@@ -3,11 +3,9 @@ package dev.millrace.table;
 import dev.millrace.codes.Code;
 import dev.millrace.codes.CodeSection;
 import dev.millrace.codes.Reaction;
-import dev.millrace.internal.Unlisted;
 import java.util.List;
 
 /** The error codes that all targets share. */
-@Unlisted
 public final class TableCodes implements CodeSection {
   @Override
   public String title() {

@@ -1,6 +1,5 @@
 package dev.millrace.table;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Namespace;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -11,7 +10,6 @@ import java.util.regex.Pattern;
  * template without {@code {collection}} names one table, for a pipeline that follows one
  * collection.
  */
-@Unlisted
 public record TableName(String template) {
   /** Names each table after its collection. */
   public static final TableName OF_COLLECTION = new TableName("{collection}");

@@ -1,7 +1,6 @@
 package dev.millrace.table;
 
 import dev.millrace.deadletters.RetriedDocuments;
-import dev.millrace.internal.Unlisted;
 import dev.millrace.json.BsonBytes;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.JsonMode;
@@ -28,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  * last state of each document in a step. If a collection has a history table, a document's second
  * change begins a new step, so that each state is written.
  */
-@Unlisted
 public final class TableParcel extends CountingParcel {
   /**
    * Large enough that the disk sync at the end of a batch costs little. The next batch is converted

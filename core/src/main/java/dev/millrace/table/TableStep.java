@@ -1,6 +1,5 @@
 package dev.millrace.table;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.model.Namespace;
 import java.util.HashMap;
@@ -15,7 +14,6 @@ import java.util.Set;
  * <p>A step leaves rows of a newer {@linkplain RowVersion version} unchanged. The exceptions are
  * drops, renames, and refreshed documents (see {@code Rows}).
  */
-@Unlisted
 public sealed interface TableStep {
   /**
    * Consecutive changes of documents, by collection and row key. Only the last state of each

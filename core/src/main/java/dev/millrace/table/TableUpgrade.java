@@ -1,6 +1,5 @@
 package dev.millrace.table;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.advice.PrintedSql;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.MillraceException;
@@ -19,7 +18,6 @@ import java.util.function.Predicate;
  *
  * <p>Every method throws {@link MillraceException} as a sink does.
  */
-@Unlisted
 public interface TableUpgrade extends AutoCloseable {
   /**
    * The remaining work for one table.

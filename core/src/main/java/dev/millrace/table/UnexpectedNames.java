@@ -1,6 +1,5 @@
 package dev.millrace.table;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
 import java.util.ArrayList;
@@ -15,7 +14,6 @@ import java.util.TreeSet;
  * Lists the tables and columns that have neither the name of their collection or field, nor the one
  * that the settings ask for. A query with the expected name fails, or reads another column.
  */
-@Unlisted
 public final class UnexpectedNames {
   private static final int SHOWN_LINES = 10;
   private static final int SHOWN_TABLES = 3;

@@ -1,13 +1,11 @@
 package dev.millrace.table;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.json.BsonBytes;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** Text that stays in UTF-8, as in BSON, so that a target can write it without conversion. */
-@Unlisted
 public final class Utf8Text {
   private final byte[] bytes;
 

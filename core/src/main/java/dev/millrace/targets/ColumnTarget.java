@@ -1,6 +1,5 @@
 package dev.millrace.targets;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
 import dev.millrace.table.DeclaredTypes;
@@ -9,7 +8,6 @@ import java.util.List;
 import java.util.Optional;
 
 /** A target that stores fields in typed columns. */
-@Unlisted
 public interface ColumnTarget extends Target {
   @Override
   Sink open(String pipeline, DeclaredTypes types);

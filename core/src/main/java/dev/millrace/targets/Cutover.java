@@ -1,6 +1,5 @@
 package dev.millrace.targets;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
@@ -23,7 +22,6 @@ import java.util.function.Supplier;
  * <p>Not thread-safe. A method throws {@link dev.millrace.model.MillraceException} if a server does
  * not answer. It returns problems as sentences for users, without values of documents.
  */
-@Unlisted
 public interface Cutover extends AutoCloseable {
   /**
    * What the pipeline reads from the source.

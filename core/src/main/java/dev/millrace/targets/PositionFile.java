@@ -1,7 +1,6 @@
 package dev.millrace.targets;
 
 import dev.millrace.checkpoint.CheckpointStore;
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.plugins.Plugins;
@@ -12,7 +11,6 @@ import java.util.List;
  * Stores resume positions in a local file, for {@code checkpoint: file:…}. The implementation
  * registers itself in {@code META-INF/services}, like a {@link TargetType}.
  */
-@Unlisted
 public interface PositionFile {
   /** Opens the store; the file is created when the first position is saved. */
   CheckpointStore open(Path file, String pipeline);

@@ -1,6 +1,5 @@
 package dev.millrace.targets;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Namespace;
 import java.util.List;
 import java.util.Optional;
@@ -10,7 +9,6 @@ import java.util.Optional;
  * creates the index and requests a snapshot. The pipeline's sink writes to both indexes from the
  * start of that snapshot, and replaces the live one at its end.
  */
-@Unlisted
 public interface RebuildableTarget extends Target {
   /** Opens the rebuild of one collection, and changes nothing. */
   Rebuild rebuild(String pipeline, Namespace collection);

@@ -1,6 +1,5 @@
 package dev.millrace.targets;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.plugins.Plugins;
 import dev.millrace.settings.Setting;
 import dev.millrace.settings.Words;
@@ -12,7 +11,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds the built-in target types and those of plugins. */
-@Unlisted
 public final class TargetTypes {
   private TargetTypes() {}
 

@@ -1,10 +1,8 @@
 package dev.millrace.targets;
 
 import dev.millrace.checkpoint.CheckpointStore;
-import dev.millrace.internal.Unlisted;
 
 /** A target that can store the resume position in the transaction that writes the changes. */
-@Unlisted
 public interface TransactionalTarget extends Target {
   @Override
   default boolean storesPosition() {

@@ -441,4 +441,11 @@ class ReplicationTest {
     assertThatThrownBy(() -> all.collections("orders")).hasMessageContaining("database.orders");
     all.collections("shop.orders", "shop.*");
   }
+
+  @Test
+  void refusesATlsOptionThatCannotBeHonored() {
+    assertThatThrownBy(
+            () -> Replication.builder("copy", "mongodb://h/shop?tls=false&tlsCAFile=ca.pem"))
+        .hasMessageContaining("TLS is turned off");
+  }
 }

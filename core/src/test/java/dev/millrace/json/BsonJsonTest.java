@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.lab.RelaxedJson;
+import dev.millrace.testing.RandomBson;
 import dev.millrace.testing.Repeats;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;

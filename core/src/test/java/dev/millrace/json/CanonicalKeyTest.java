@@ -2,6 +2,7 @@ package dev.millrace.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.testing.RandomBson;
 import dev.millrace.testing.Repeats;
 import java.math.BigDecimal;
 import java.util.ArrayList;

@@ -3,6 +3,7 @@ package dev.millrace.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.millrace.testing.RandomBson;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

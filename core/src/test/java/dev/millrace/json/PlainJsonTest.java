@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.lab.EdgeValues;
 import dev.millrace.lab.PlainValue;
 import dev.millrace.model.RawValue;
+import dev.millrace.testing.RandomBson;
 import org.bson.BsonDateTime;
 import org.bson.BsonDecimal128;
 import org.bson.BsonDocument;

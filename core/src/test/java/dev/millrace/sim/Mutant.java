@@ -1,7 +1,7 @@
 package dev.millrace.sim;
 
 import dev.millrace.checkpoint.CheckpointStore.Begun;
-import dev.millrace.engine.internal.snapshot.EngineFault;
+import dev.millrace.engine.snapshot.EngineFault;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Position;

@@ -6,11 +6,11 @@ import static dev.millrace.sim.World.C;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.engine.CopyPlan.Overwrite;
 import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.sim.World.Shape;
+import dev.millrace.source.CopyPlan.Overwrite;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.util.Set;

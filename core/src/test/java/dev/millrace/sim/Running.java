@@ -1,18 +1,18 @@
 package dev.millrace.sim;
 
-import dev.millrace.engine.CopyPlan;
 import dev.millrace.engine.CopyRequest;
 import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelinePlan;
-import dev.millrace.engine.internal.pipeline.Attempts;
-import dev.millrace.engine.internal.pipeline.EarlierStarts;
-import dev.millrace.engine.internal.pipeline.SimulatedPipeline;
-import dev.millrace.engine.internal.pipeline.SimulatedPipeline.Step;
-import dev.millrace.engine.internal.pipeline.SimulatedPipeline.Steps;
+import dev.millrace.engine.pipeline.Attempts;
+import dev.millrace.engine.pipeline.EarlierStarts;
+import dev.millrace.engine.pipeline.SimulatedPipeline;
+import dev.millrace.engine.pipeline.SimulatedPipeline.Step;
+import dev.millrace.engine.pipeline.SimulatedPipeline.Steps;
 import dev.millrace.ha.Leadership.Lead;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Term;
+import dev.millrace.source.CopyPlan;
 import dev.millrace.source.StartFrom;
 import java.time.Duration;
 import java.util.Map;

@@ -3,7 +3,7 @@ package dev.millrace.sim;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Reason;
-import dev.millrace.model.internal.CollectionEnd;
+import dev.millrace.source.CollectionEnd;
 import dev.millrace.source.CopySource;
 import java.util.ArrayList;
 import java.util.List;

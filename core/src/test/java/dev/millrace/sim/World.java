@@ -1,10 +1,10 @@
 package dev.millrace.sim;
 
-import dev.millrace.engine.CopyPlan;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
+import dev.millrace.source.CopyPlan;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;

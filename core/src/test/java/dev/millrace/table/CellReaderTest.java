@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.PlainJson;
-import dev.millrace.json.RandomBson;
 import dev.millrace.lab.EdgeValues;
 import dev.millrace.lab.PlainValue;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
+import dev.millrace.testing.RandomBson;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;

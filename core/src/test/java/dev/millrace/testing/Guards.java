@@ -2,12 +2,12 @@ package dev.millrace.testing;
 
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
-import dev.millrace.owner.internal.OccupiedTables;
-import dev.millrace.owner.internal.OwnSource;
-import dev.millrace.owner.internal.OwnerStore;
-import dev.millrace.owner.internal.Ownership;
-import dev.millrace.owner.internal.OwningSink;
-import dev.millrace.owner.internal.Writer;
+import dev.millrace.owner.OccupiedTables;
+import dev.millrace.owner.OwnSource;
+import dev.millrace.owner.OwnerStore;
+import dev.millrace.owner.Ownership;
+import dev.millrace.owner.OwningSink;
+import dev.millrace.owner.Writer;
 import dev.millrace.sink.Sink;
 import java.util.Map;
 import java.util.Optional;

@@ -1,12 +1,12 @@
 package dev.millrace.testing;
 
-import dev.millrace.internal.PrivateFingerprints;
-import dev.millrace.internal.owner.Origin;
+import dev.millrace.checkpoint.internal.scope.PrivateFingerprints;
 import dev.millrace.model.Batch;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
+import dev.millrace.owner.Origin;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.OplogState;
 import dev.millrace.source.Source;

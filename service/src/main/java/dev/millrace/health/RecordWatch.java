@@ -1,7 +1,7 @@
 package dev.millrace.health;
 
 import dev.millrace.engine.PipelineState;
-import dev.millrace.engine.Supervisor;
+import dev.millrace.engine.supervisor.Supervisor;
 import dev.millrace.health.WatchedPipeline.Moment;
 import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;

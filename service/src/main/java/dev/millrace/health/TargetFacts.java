@@ -2,7 +2,7 @@ package dev.millrace.health;
 
 import dev.millrace.engine.CopyView;
 import dev.millrace.engine.LastRun;
-import dev.millrace.engine.Supervisor;
+import dev.millrace.engine.supervisor.Supervisor;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;

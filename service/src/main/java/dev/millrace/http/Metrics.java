@@ -1,7 +1,7 @@
 package dev.millrace.http;
 
-import dev.millrace.engine.PipelineMetrics;
 import dev.millrace.engine.PipelineState;
+import dev.millrace.engine.supervisor.PipelineMetrics;
 import dev.millrace.ha.ClusterView.Role;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;

@@ -6,7 +6,7 @@ import dev.millrace.api.InterruptionInfo;
 import dev.millrace.api.NoticeInfo;
 import dev.millrace.api.PipelineInfo;
 import dev.millrace.codes.Codes;
-import dev.millrace.engine.PipelineMetrics;
+import dev.millrace.engine.supervisor.PipelineMetrics;
 import dev.millrace.ha.ClusterView;
 import dev.millrace.internal.log.Remark;
 import dev.millrace.internal.log.RemarkGroup;

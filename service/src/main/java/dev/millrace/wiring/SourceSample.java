@@ -10,7 +10,7 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
-import dev.millrace.owner.internal.OwnSource;
+import dev.millrace.owner.OwnSource;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Chunk;
 import dev.millrace.source.CopySource.Entry;

@@ -2,10 +2,10 @@ package dev.millrace.wiring;
 
 import dev.millrace.internal.log.LogContext;
 import dev.millrace.internal.log.Warning;
-import dev.millrace.internal.owner.Origin;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Finding;
+import dev.millrace.owner.Origin;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;

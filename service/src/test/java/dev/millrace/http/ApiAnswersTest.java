@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.config.HttpConfig;
 import dev.millrace.deadletters.DeadLetter;
 import dev.millrace.engine.PipelineState;
-import dev.millrace.engine.internal.pipeline.MetricsRecorder;
+import dev.millrace.engine.pipeline.MetricsRecorder;
 import dev.millrace.ha.ClusterView;
 import dev.millrace.ha.ClusterView.Member;
 import dev.millrace.ha.ClusterView.Role;

@@ -8,7 +8,7 @@ import dev.millrace.config.HttpConfig;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.deadletters.NoDeadLetters;
 import dev.millrace.engine.PipelineState;
-import dev.millrace.engine.Supervisor;
+import dev.millrace.engine.supervisor.Supervisor;
 import dev.millrace.health.TargetFacts;
 import dev.millrace.model.Probe;
 import dev.millrace.testing.Patience;

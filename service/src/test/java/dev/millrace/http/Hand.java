@@ -1,10 +1,9 @@
 package dev.millrace.http;
 
 import dev.millrace.checkpoint.CheckpointStore;
-import dev.millrace.engine.CopyPlan;
 import dev.millrace.engine.PipelinePlan;
-import dev.millrace.engine.Supervisor;
-import dev.millrace.engine.Supervisors;
+import dev.millrace.engine.supervisor.Supervisor;
+import dev.millrace.engine.supervisor.Supervisors;
 import dev.millrace.model.Batch;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
@@ -16,6 +15,7 @@ import dev.millrace.model.Term;
 import dev.millrace.sink.Delivery;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
+import dev.millrace.source.CopyPlan;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;

@@ -4,7 +4,7 @@ import dev.millrace.config.ClusterConfig.Registry;
 import dev.millrace.config.ConfigReader;
 import dev.millrace.config.ConfigResult;
 import dev.millrace.config.MillraceConfig;
-import dev.millrace.ha.RosterStore;
+import dev.millrace.ha.roster.RosterStore;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.testing.Forwarding;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.millrace.tap;
 
-import dev.millrace.source.Tables;
-import dev.millrace.source.Tables.Found;
+import dev.millrace.tap.read.Tables;
+import dev.millrace.tap.read.Tables.Found;
 import java.util.Set;
 import java.util.TreeSet;
 import org.bson.BsonDocument;

@@ -1,8 +1,8 @@
 package dev.millrace.tap;
 
 import dev.millrace.internal.log.Warning;
-import dev.millrace.json.SingerColumns;
 import dev.millrace.source.Subset;
+import dev.millrace.tap.singer.SingerColumns;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

@@ -1,6 +1,5 @@
 package dev.millrace.tap;
 
-import dev.millrace.internal.NumberTypes;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.json.BsonBytes;
 import dev.millrace.json.CanonicalKey;
@@ -8,7 +7,8 @@ import dev.millrace.model.ExactBson;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.RawValue;
 import dev.millrace.source.CopySource.Row;
-import dev.millrace.source.Tables;
+import dev.millrace.tap.read.Tables;
+import dev.millrace.tap.singer.NumberTypes;
 import java.util.HashSet;
 import java.util.Set;
 import org.bson.BsonValue;

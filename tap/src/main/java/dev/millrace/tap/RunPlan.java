@@ -4,7 +4,7 @@ import dev.millrace.internal.log.Warning;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Failure;
 import dev.millrace.source.internal.PagedReads;
-import dev.millrace.source.mongo.Scope;
+import dev.millrace.source.mongo.options.Scope;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -1,12 +1,12 @@
 package dev.millrace.tap;
 
-import dev.millrace.json.SingerColumns;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.RawValue;
-import dev.millrace.source.Tables;
 import dev.millrace.source.internal.PagedReads;
+import dev.millrace.tap.read.Tables;
+import dev.millrace.tap.singer.SingerColumns;
 import java.io.OutputStream;
 import java.time.InstantSource;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@ package dev.millrace.tap;
 
 import com.mongodb.MongoNamespace;
 import dev.millrace.config.ConfigProblem;
-import dev.millrace.json.SingerColumns;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.Subset;
+import dev.millrace.tap.singer.SingerColumns;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

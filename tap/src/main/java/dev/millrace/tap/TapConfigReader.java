@@ -5,7 +5,7 @@ import dev.millrace.settings.Secret;
 import dev.millrace.settings.Words;
 import dev.millrace.source.Secondaries;
 import dev.millrace.source.mongo.MongoUri;
-import dev.millrace.source.mongo.internal.connection.ConnectionStrings;
+import dev.millrace.source.mongo.connection.ConnectionStrings;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

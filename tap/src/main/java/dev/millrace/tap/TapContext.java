@@ -1,7 +1,7 @@
 package dev.millrace.tap;
 
-import dev.millrace.source.Tables;
 import dev.millrace.source.internal.PagedReads;
+import dev.millrace.tap.read.Tables;
 import java.time.InstantSource;
 import java.util.concurrent.CountDownLatch;
 

@@ -2,12 +2,12 @@ package dev.millrace.tap;
 
 import dev.millrace.config.ConfigProblem;
 import dev.millrace.internal.log.Warning;
-import dev.millrace.json.DistinctNames;
 import dev.millrace.json.JsonBuffer;
-import dev.millrace.json.SingerColumns;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Format;
 import dev.millrace.model.Position;
+import dev.millrace.tap.singer.DistinctNames;
+import dev.millrace.tap.singer.SingerColumns;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

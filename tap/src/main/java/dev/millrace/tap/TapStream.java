@@ -1,8 +1,8 @@
 package dev.millrace.tap;
 
-import dev.millrace.json.SingerColumns;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.Subset;
+import dev.millrace.tap.singer.SingerColumns;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

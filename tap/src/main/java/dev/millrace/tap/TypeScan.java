@@ -1,12 +1,12 @@
 package dev.millrace.tap;
 
 import dev.millrace.internal.log.Warning;
-import dev.millrace.json.SingerColumns;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.RawValue;
 import dev.millrace.source.CopySource.Row;
-import dev.millrace.source.Tables;
 import dev.millrace.source.internal.PagedReads;
+import dev.millrace.tap.read.Tables;
+import dev.millrace.tap.singer.SingerColumns;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -6,8 +6,8 @@ import static dev.millrace.tap.TapStream.Method.LOG_BASED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.client.model.Updates;
-import dev.millrace.json.SingerColumns;
 import dev.millrace.source.Subset;
+import dev.millrace.tap.singer.SingerColumns;
 import dev.millrace.testing.GuardsData;
 import java.util.List;
 import java.util.Map;

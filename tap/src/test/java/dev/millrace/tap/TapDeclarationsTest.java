@@ -7,7 +7,7 @@ import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Updates;
 import dev.millrace.source.Secondaries;
 import dev.millrace.source.Subset;
-import dev.millrace.source.Tables;
+import dev.millrace.tap.read.Tables;
 import dev.millrace.testing.GuardsData;
 import java.io.ByteArrayOutputStream;
 import java.util.List;

@@ -8,7 +8,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.settings.Secret;
 import dev.millrace.source.Secondaries;
 import dev.millrace.source.Subset;
-import dev.millrace.source.Tables;
+import dev.millrace.tap.read.Tables;
 import dev.millrace.testing.NeedsServers;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;

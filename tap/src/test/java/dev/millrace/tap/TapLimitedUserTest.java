@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.settings.Secret;
 import dev.millrace.source.Subset;
-import dev.millrace.source.Tables;
+import dev.millrace.tap.read.Tables;
 import dev.millrace.testing.SystemTest;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;

@@ -12,7 +12,7 @@ import com.mongodb.client.model.RenameCollectionOptions;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.settings.Secret;
 import dev.millrace.source.Subset;
-import dev.millrace.source.Tables;
+import dev.millrace.tap.read.Tables;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.LoggedWarnings;
 import java.io.ByteArrayOutputStream;

@@ -3,7 +3,7 @@ package dev.millrace.tap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.millrace.source.Tables;
+import dev.millrace.tap.read.Tables;
 import dev.millrace.testing.GuardsData;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;

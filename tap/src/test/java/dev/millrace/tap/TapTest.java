@@ -13,7 +13,7 @@ import com.mongodb.client.model.Updates;
 import dev.millrace.lab.Lab;
 import dev.millrace.model.MillraceException;
 import dev.millrace.source.Subset;
-import dev.millrace.source.Tables;
+import dev.millrace.tap.read.Tables;
 import dev.millrace.testing.GuardsData;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -6,7 +6,7 @@ import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.CreateCollectionOptions;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.TimeSeriesOptions;
-import dev.millrace.source.Tables;
+import dev.millrace.tap.read.Tables;
 import java.util.ArrayList;
 import java.util.List;
 import org.bson.BsonDocument;

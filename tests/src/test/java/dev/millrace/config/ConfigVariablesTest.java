@@ -3,12 +3,12 @@ package dev.millrace.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.deadletters.MisfitPolicy;
-import dev.millrace.engine.CopyPlan;
-import dev.millrace.engine.CopyPlan.HistoryLost;
-import dev.millrace.engine.CopyPlan.Snapshot;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.settings.Secret;
+import dev.millrace.source.CopyPlan;
+import dev.millrace.source.CopyPlan.HistoryLost;
+import dev.millrace.source.CopyPlan.Snapshot;
 import dev.millrace.source.StartFrom;
 import dev.millrace.targets.crate.CrateTarget;
 import dev.millrace.targets.nats.NatsTarget;

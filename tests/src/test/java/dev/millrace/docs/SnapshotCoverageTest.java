@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.config.SourceConfig;
 import dev.millrace.sink.Sink;
-import dev.millrace.source.mongo.EventRules;
-import dev.millrace.source.mongo.MongoSourceOptions;
+import dev.millrace.source.mongo.options.EventRules;
+import dev.millrace.source.mongo.options.MongoSourceOptions;
 import dev.millrace.testing.Repository;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;

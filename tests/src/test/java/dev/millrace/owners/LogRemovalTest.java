@@ -5,11 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import com.mongodb.client.MongoDatabase;
 import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.cli.remove.Removal;
+import dev.millrace.cli.remove.UnknownRecords;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.NatsClients;
 import dev.millrace.model.Term;
-import dev.millrace.removal.internal.Removal;
-import dev.millrace.removal.internal.UnknownRecords;
 import dev.millrace.sink.Sink;
 import dev.millrace.targets.Target;
 import dev.millrace.testing.GuardsData;

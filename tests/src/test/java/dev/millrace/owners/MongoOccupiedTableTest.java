@@ -6,7 +6,7 @@ import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.Indexes;
 import dev.millrace.lab.Lab;
 import dev.millrace.model.Namespace;
-import dev.millrace.owner.internal.Claim;
+import dev.millrace.owner.Claim;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;

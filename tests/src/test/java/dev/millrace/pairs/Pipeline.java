@@ -9,7 +9,7 @@ import dev.millrace.config.ConfigReader;
 import dev.millrace.config.ConfigResult;
 import dev.millrace.engine.CopyRequest;
 import dev.millrace.engine.PipelineState;
-import dev.millrace.engine.Supervisor;
+import dev.millrace.engine.supervisor.Supervisor;
 import dev.millrace.lab.Lab;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.testing.Patience;

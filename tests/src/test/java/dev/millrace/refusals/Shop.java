@@ -14,7 +14,7 @@ import dev.millrace.config.ConfigResult;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.engine.PipelineState;
-import dev.millrace.engine.Supervisor;
+import dev.millrace.engine.supervisor.Supervisor;
 import dev.millrace.lab.MongoServers;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.engine.CopyRequest;
 import dev.millrace.engine.CopyView;
-import dev.millrace.engine.PipelineMetrics;
+import dev.millrace.engine.supervisor.PipelineMetrics;
 import dev.millrace.harness.Pipe;
 import dev.millrace.harness.Scenario;
 import dev.millrace.lab.Lab;

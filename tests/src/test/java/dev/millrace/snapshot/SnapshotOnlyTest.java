@@ -2,13 +2,13 @@ package dev.millrace.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.engine.CopyPlan;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.harness.OnTableAndLog;
 import dev.millrace.harness.Pipe;
 import dev.millrace.harness.PublishedPoints;
 import dev.millrace.harness.Scenario;
 import dev.millrace.model.Change;
+import dev.millrace.source.CopyPlan;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Patience;
 import java.util.concurrent.TimeUnit;

@@ -309,8 +309,7 @@ class ExactCommitsTest extends Scenario {
 
   /** Takes the snapshot, and stops the pipeline. */
   private void begin(Pipe chosen, int paddingBytes) {
-    Logger lookups =
-        (Logger) LoggerFactory.getLogger("dev.millrace.source.mongo.internal.lookup.PastReads");
+    Logger lookups = (Logger) LoggerFactory.getLogger("dev.millrace.source.mongo.lookup.PastReads");
     log.list = new CopyOnWriteArrayList<>();
     log.start();
     lookups.addAppender(log);

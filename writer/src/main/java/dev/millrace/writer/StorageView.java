@@ -1,13 +1,12 @@
 package dev.millrace.writer;
 
 import dev.millrace.checkpoint.internal.PositionKeeper;
-import dev.millrace.internal.Unlisted;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
-import dev.millrace.owner.internal.FilledTable;
-import dev.millrace.owner.internal.OwnedTables;
-import dev.millrace.owner.internal.OwnerStore;
+import dev.millrace.owner.FilledTable;
+import dev.millrace.owner.OwnedTables;
+import dev.millrace.owner.OwnerStore;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.table.TableParcel;
 import dev.millrace.table.TableView;
@@ -32,7 +31,6 @@ import org.jspecify.annotations.Nullable;
  * Reads the tables of a {@link TableStorage} for {@code millrace verify} and for the audit. Extend
  * it if the storage returns documents in another form than it received them.
  */
-@Unlisted
 public class StorageView implements OwnedTables {
   private final TableTarget target;
   private final String pipeline;

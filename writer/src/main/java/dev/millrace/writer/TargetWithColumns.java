@@ -1,6 +1,5 @@
 package dev.millrace.writer;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Finding;
 import dev.millrace.sink.Sink;
 import dev.millrace.table.DeclaredTypes;
@@ -18,7 +17,6 @@ import java.util.Optional;
  * source's fields. Each default method that receives them creates a copy of this target using
  * {@link #with}, and calls the copy's overload that has no such parameter.
  */
-@Unlisted
 public interface TargetWithColumns extends TargetWithTables, ColumnTarget, ColumnSettings {
   /** Returns a copy of this target whose table settings, {@link #tables()}, include these types. */
   Target with(DeclaredTypes types);

@@ -3,7 +3,6 @@ package dev.millrace.writer;
 import dev.millrace.codes.Code;
 import dev.millrace.codes.CodeSection;
 import dev.millrace.codes.Reaction;
-import dev.millrace.internal.Unlisted;
 import java.util.List;
 
 /**
@@ -12,7 +11,6 @@ import java.util.List;
  *
  * <p>Each entry has the code, the pipeline's reaction, the meaning, and what the user should do.
  */
-@Unlisted
 public final class WriterCodes implements CodeSection {
   @Override
   public String title() {

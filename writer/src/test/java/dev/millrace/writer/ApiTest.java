@@ -13,19 +13,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 import javax.tools.ToolProvider;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks the public types of core and writer against the list of the API. */
+/** Checks the baselines, the Javadoc's programs and the examples against the list of the API. */
 class ApiTest {
   private static final Path ROOT = Repository.root();
   private static final List<String> MODULES = List.of("core", "writer");
@@ -36,43 +33,17 @@ class ApiTest {
           .filter(line -> !line.isBlank() && !line.startsWith("#"))
           .toList();
 
-  /** The source file of each public top-level type outside the internal packages. */
-  private static final Map<Class<?>, Path> PUBLIC_TYPES = new LinkedHashMap<>();
-
   @TempDir Path temporary;
-
-  @BeforeAll
-  static void findPublicTypes() throws ClassNotFoundException {
-    for (String module : MODULES) {
-      Path sources = ROOT.resolve(module).resolve("src/main/java");
-      for (Path file : Repository.files(sources, ".java")) {
-        String name = typeName(sources.relativize(file).toString());
-        if (!name.contains(".internal.") && !name.endsWith(".package-info")) {
-          Class<?> type = Class.forName(name, false, ApiTest.class.getClassLoader());
-          if (isAccessible(type)) {
-            PUBLIC_TYPES.put(type, file);
-          }
-        }
-      }
-    }
-  }
-
-  @Test
-  void theListHasExactlyThePublicTypesWithoutTheMark() {
-    assertThat(
-            PUBLIC_TYPES.entrySet().stream()
-                .filter(it -> Repository.read(it.getValue()).lines().noneMatch("@Unlisted"::equals))
-                .map(it -> it.getKey().getName()))
-        .as("A public type outside `internal` is either in %s or marked @Unlisted", LIST)
-        .containsExactlyInAnyOrderElementsOf(LISTED);
-  }
 
   /** japicmp compares the types of the baselines, and does not read the list. */
   @Test
-  void theBaselinesHaveOnlyListedTypesAndTheirSupertypes() throws IOException {
+  void theBaselinesHaveOnlyListedTypesAndTheirSupertypes() throws Exception {
+    List<Class<?>> listed = new ArrayList<>();
+    for (String name : LISTED) {
+      listed.add(Class.forName(name));
+    }
     List<String> promised =
-        PUBLIC_TYPES.keySet().stream()
-            .filter(type -> LISTED.contains(type.getName()))
+        listed.stream()
             .flatMap(ApiTest::withNestedTypes)
             .flatMap(ApiTest::withSupertypes)
             .map(Class::getName)

@@ -1,9 +1,9 @@
 package dev.millrace.writer;
 
 import dev.millrace.deadletters.DeadLetterStore;
-import dev.millrace.deadletters.DeadLetterStoreCases;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
+import dev.millrace.testing.DeadLetterStoreCases;
 
 class RowDeadLettersTest extends DeadLetterStoreCases {
   private final MemoryTarget target = new MemoryTarget();

@@ -18,7 +18,7 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
-import dev.millrace.owner.internal.Ownership;
+import dev.millrace.owner.Ownership;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.sink.internal.RecoveringSink;

@@ -2,10 +2,10 @@ package dev.millrace.bench.contenders;
 
 import dev.millrace.bench.process.Jvm;
 import dev.millrace.bench.setup.Scenario;
-import dev.millrace.engine.CopyPlan;
 import dev.millrace.engine.PipelineState;
-import dev.millrace.engine.Supervisor;
+import dev.millrace.engine.supervisor.Supervisor;
 import dev.millrace.sink.Sink;
+import dev.millrace.source.CopyPlan;
 import dev.millrace.source.StartFrom;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

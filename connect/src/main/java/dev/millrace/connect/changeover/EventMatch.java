@@ -4,7 +4,7 @@ import dev.millrace.model.Event;
 import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
-import dev.millrace.source.mongo.EventRules;
+import dev.millrace.source.mongo.options.EventRules;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;

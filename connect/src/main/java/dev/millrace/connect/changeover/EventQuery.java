@@ -1,7 +1,7 @@
 package dev.millrace.connect.changeover;
 
 import dev.millrace.model.Namespace;
-import dev.millrace.source.mongo.EventRules;
+import dev.millrace.source.mongo.options.EventRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package dev.millrace.connect.changeover;
 
-import dev.millrace.connect.SourceLoadKeys;
+import dev.millrace.connect.plan.SourceLoadKeys;
 import dev.millrace.internal.log.Warning;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -4,7 +4,7 @@ import dev.millrace.connect.offsets.OffsetRequest;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Change;
 import dev.millrace.model.Namespace;
-import dev.millrace.source.mongo.EventRules;
+import dev.millrace.source.mongo.options.EventRules;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.bson.BsonDocument;

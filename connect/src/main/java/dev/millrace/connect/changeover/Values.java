@@ -2,7 +2,7 @@ package dev.millrace.connect.changeover;
 
 import com.mongodb.ConnectionString;
 import dev.millrace.source.mongo.MongoUri;
-import dev.millrace.source.mongo.internal.connection.ConnectionStrings;
+import dev.millrace.source.mongo.connection.ConnectionStrings;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;

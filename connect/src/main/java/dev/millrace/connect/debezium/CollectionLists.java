@@ -3,7 +3,7 @@ package dev.millrace.connect.debezium;
 import dev.millrace.connect.changeover.Values;
 import dev.millrace.model.NamePattern;
 import dev.millrace.source.internal.NameExpressions;
-import dev.millrace.source.mongo.Scope;
+import dev.millrace.source.mongo.options.Scope;
 import dev.millrace.table.RowKey;
 import java.util.List;
 import java.util.Set;

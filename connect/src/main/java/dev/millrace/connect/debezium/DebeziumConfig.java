@@ -1,13 +1,13 @@
 package dev.millrace.connect.debezium;
 
-import dev.millrace.connect.CapturePlan;
-import dev.millrace.connect.PatternReading;
 import dev.millrace.connect.changeover.EventMatch;
 import dev.millrace.connect.changeover.JsonText;
 import dev.millrace.connect.changeover.KnownKeys;
 import dev.millrace.connect.changeover.Stages;
 import dev.millrace.connect.changeover.Values;
 import dev.millrace.connect.heartbeat.WorkerSettings;
+import dev.millrace.connect.plan.CapturePlan;
+import dev.millrace.connect.plan.PatternReading;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.source.FullDocument;
@@ -15,9 +15,9 @@ import dev.millrace.source.PreImage;
 import dev.millrace.source.PrivateFields;
 import dev.millrace.source.StartFrom;
 import dev.millrace.source.Subset;
-import dev.millrace.source.mongo.EventRules;
-import dev.millrace.source.mongo.MongoSourceOptions;
-import dev.millrace.source.mongo.Scope;
+import dev.millrace.source.mongo.options.EventRules;
+import dev.millrace.source.mongo.options.MongoSourceOptions;
+import dev.millrace.source.mongo.options.Scope;
 import java.time.InstantSource;
 import java.util.EnumSet;
 import java.util.List;

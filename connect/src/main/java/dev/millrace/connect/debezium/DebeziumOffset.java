@@ -1,8 +1,8 @@
 package dev.millrace.connect.debezium;
 
-import dev.millrace.connect.CapturePlan;
 import dev.millrace.connect.changeover.StoredOffset;
 import dev.millrace.connect.offsets.OffsetName;
+import dev.millrace.connect.plan.CapturePlan;
 import dev.millrace.model.Position;
 import java.util.Base64;
 import java.util.List;

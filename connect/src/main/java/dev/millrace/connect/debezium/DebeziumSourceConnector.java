@@ -1,7 +1,7 @@
 package dev.millrace.connect.debezium;
 
-import dev.millrace.connect.CapturePlan;
 import dev.millrace.connect.changeover.ReplacingConnector;
+import dev.millrace.connect.plan.CapturePlan;
 import java.util.Map;
 
 /** Takes the configuration of Debezium's connector for MongoDB, and writes the same records. */

@@ -4,7 +4,7 @@ import dev.millrace.connect.changeover.EventMatch;
 import dev.millrace.connect.changeover.InvalidKeyException;
 import dev.millrace.connect.changeover.Values;
 import dev.millrace.model.NamePattern;
-import dev.millrace.source.mongo.Scope;
+import dev.millrace.source.mongo.options.Scope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -12,7 +12,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.common.config.ConfigException;
 
-/** Converts Debezium's lists to the scopes of a {@link dev.millrace.connect.PatternReading}. */
+/**
+ * Converts Debezium's lists to the scopes of a {@link dev.millrace.connect.plan.PatternReading}.
+ */
 final class ListPatterns {
   private ListPatterns() {}
 

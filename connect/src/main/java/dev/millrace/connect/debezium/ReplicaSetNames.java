@@ -2,10 +2,10 @@ package dev.millrace.connect.debezium;
 
 import com.mongodb.MongoException;
 import com.mongodb.client.MongoClient;
-import dev.millrace.source.mongo.internal.connection.MongoClients;
-import dev.millrace.source.mongo.internal.connection.MongoFailures;
-import dev.millrace.source.mongo.internal.connection.MongoRefusals;
-import dev.millrace.source.mongo.internal.connection.ServerFacts;
+import dev.millrace.source.mongo.connection.MongoClients;
+import dev.millrace.source.mongo.connection.MongoFailures;
+import dev.millrace.source.mongo.connection.MongoRefusals;
+import dev.millrace.source.mongo.connection.ServerFacts;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,7 +1,6 @@
 package dev.millrace.connect.mongokafka;
 
 import com.mongodb.ConnectionString;
-import dev.millrace.connect.CapturePlan;
 import dev.millrace.connect.changeover.EventMatch;
 import dev.millrace.connect.changeover.InvalidKeyException;
 import dev.millrace.connect.changeover.JsonText;
@@ -11,6 +10,7 @@ import dev.millrace.connect.changeover.Stages;
 import dev.millrace.connect.changeover.Values;
 import dev.millrace.connect.mongokafka.MongoKafkaFormat.Contents;
 import dev.millrace.connect.offsets.OffsetName;
+import dev.millrace.connect.plan.CapturePlan;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.source.FullDocument;
@@ -18,9 +18,9 @@ import dev.millrace.source.PreImage;
 import dev.millrace.source.PrivateFields;
 import dev.millrace.source.StartFrom;
 import dev.millrace.source.Subset;
-import dev.millrace.source.mongo.EventRules;
-import dev.millrace.source.mongo.MongoSourceOptions;
-import dev.millrace.source.mongo.Scope;
+import dev.millrace.source.mongo.options.EventRules;
+import dev.millrace.source.mongo.options.MongoSourceOptions;
+import dev.millrace.source.mongo.options.Scope;
 import java.net.URI;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;

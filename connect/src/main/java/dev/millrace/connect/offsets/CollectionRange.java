@@ -1,7 +1,7 @@
 package dev.millrace.connect.offsets;
 
 import dev.millrace.model.Namespace;
-import dev.millrace.source.mongo.IdRange;
+import dev.millrace.source.mongo.options.IdRange;
 
 /**
  * An {@code _id} range of a divided collection. It belongs to one task at a time.

@@ -3,7 +3,7 @@ package dev.millrace.connect.offsets;
 import dev.millrace.model.ExactBson;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
-import dev.millrace.source.mongo.IdRange;
+import dev.millrace.source.mongo.options.IdRange;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.millrace.connect.offsets;
 
 import dev.millrace.model.Namespace;
 import dev.millrace.source.internal.NameExpressions;
-import dev.millrace.source.mongo.Scope;
+import dev.millrace.source.mongo.options.Scope;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;

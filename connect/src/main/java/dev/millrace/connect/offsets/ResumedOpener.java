@@ -13,7 +13,7 @@ import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
 import dev.millrace.source.internal.ForwardingSource;
 import dev.millrace.source.mongo.MongoSourceOpener;
-import dev.millrace.source.mongo.MongoSourceOptions;
+import dev.millrace.source.mongo.options.MongoSourceOptions;
 import dev.millrace.table.RowKey;
 import java.util.Iterator;
 import java.util.NoSuchElementException;

@@ -2,7 +2,7 @@ package dev.millrace.connect.record;
 
 import dev.millrace.model.Change;
 import dev.millrace.model.Namespace;
-import dev.millrace.source.mongo.IdRange;
+import dev.millrace.source.mongo.options.IdRange;
 import dev.millrace.targets.kafka.ChangeRecords;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;

@@ -2,7 +2,7 @@ package dev.millrace.connect.record;
 
 import dev.millrace.model.Change;
 import dev.millrace.model.Namespace;
-import dev.millrace.source.mongo.IdRange;
+import dev.millrace.source.mongo.options.IdRange;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.kafka.connect.errors.ConnectException;

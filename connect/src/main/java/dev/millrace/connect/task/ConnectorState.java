@@ -1,15 +1,15 @@
 package dev.millrace.connect.task;
 
-import dev.millrace.connect.CapturePlan;
-import dev.millrace.connect.PatternReading;
 import dev.millrace.connect.offsets.Entry;
 import dev.millrace.connect.offsets.KeptSettings;
 import dev.millrace.connect.offsets.NamedOffsets;
 import dev.millrace.connect.offsets.OffsetName;
 import dev.millrace.connect.offsets.Pointer;
+import dev.millrace.connect.plan.CapturePlan;
+import dev.millrace.connect.plan.PatternReading;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.source.StartFrom;
-import dev.millrace.source.mongo.Scope;
+import dev.millrace.source.mongo.options.Scope;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

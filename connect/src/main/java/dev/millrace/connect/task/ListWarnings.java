@@ -1,6 +1,6 @@
 package dev.millrace.connect.task;
 
-import dev.millrace.connect.PatternReading;
+import dev.millrace.connect.plan.PatternReading;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.MillraceException;
@@ -8,8 +8,8 @@ import dev.millrace.model.Namespace;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.internal.NameExpressions;
 import dev.millrace.source.mongo.MongoSourceOpener;
-import dev.millrace.source.mongo.MongoSourceOptions;
-import dev.millrace.source.mongo.Scope;
+import dev.millrace.source.mongo.options.MongoSourceOptions;
+import dev.millrace.source.mongo.options.Scope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,6 @@
 package dev.millrace.connect.task;
 
 import dev.millrace.checkpoint.CheckpointStore;
-import dev.millrace.connect.CapturePlan;
 import dev.millrace.connect.offsets.Entry;
 import dev.millrace.connect.offsets.OffsetRequest;
 import dev.millrace.connect.offsets.Pointer;
@@ -10,6 +9,7 @@ import dev.millrace.connect.offsets.ResumedOpener;
 import dev.millrace.connect.offsets.Resumption;
 import dev.millrace.connect.offsets.RunEntries;
 import dev.millrace.connect.offsets.TaskNames;
+import dev.millrace.connect.plan.CapturePlan;
 import dev.millrace.connect.record.SchemaStore;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
@@ -19,7 +19,7 @@ import dev.millrace.model.Term;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.mongo.MongoSourceOpener;
-import dev.millrace.source.mongo.MongoSourceOptions;
+import dev.millrace.source.mongo.options.MongoSourceOptions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

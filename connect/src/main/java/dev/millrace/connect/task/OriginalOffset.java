@@ -1,8 +1,8 @@
 package dev.millrace.connect.task;
 
-import dev.millrace.connect.CapturePlan;
 import dev.millrace.connect.offsets.Entry;
 import dev.millrace.connect.offsets.OffsetName;
+import dev.millrace.connect.plan.CapturePlan;
 import java.util.Map;
 import org.apache.kafka.connect.storage.OffsetStorageReader;
 

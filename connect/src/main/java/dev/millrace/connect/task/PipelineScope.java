@@ -2,8 +2,8 @@ package dev.millrace.connect.task;
 
 import dev.millrace.connect.offsets.CollectionRange;
 import dev.millrace.connect.offsets.DividedCollections;
-import dev.millrace.source.mongo.MongoSourceOptions;
-import dev.millrace.source.mongo.Scope;
+import dev.millrace.source.mongo.options.MongoSourceOptions;
+import dev.millrace.source.mongo.options.Scope;
 import java.util.List;
 
 /** The collections, or the range of one collection, that one pipeline of a task follows. */

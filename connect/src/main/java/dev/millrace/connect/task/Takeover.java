@@ -1,8 +1,8 @@
 package dev.millrace.connect.task;
 
-import dev.millrace.connect.CapturePlan;
 import dev.millrace.connect.offsets.OffsetRequest;
 import dev.millrace.connect.offsets.Resumption;
+import dev.millrace.connect.plan.CapturePlan;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;

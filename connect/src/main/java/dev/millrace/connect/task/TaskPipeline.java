@@ -1,17 +1,17 @@
 package dev.millrace.connect.task;
 
 import dev.millrace.checkpoint.CheckpointStore.Owner;
-import dev.millrace.connect.CapturePlan;
 import dev.millrace.connect.offsets.ResumedOpener;
-import dev.millrace.engine.CopyPlan;
-import dev.millrace.engine.CopyPlan.HistoryLost;
-import dev.millrace.engine.CopyPlan.Snapshot;
+import dev.millrace.connect.plan.CapturePlan;
 import dev.millrace.engine.PipelinePlan;
 import dev.millrace.engine.PipelineState;
-import dev.millrace.engine.Supervisor;
+import dev.millrace.engine.supervisor.Supervisor;
 import dev.millrace.ha.SoloLeadership;
+import dev.millrace.source.CopyPlan;
+import dev.millrace.source.CopyPlan.HistoryLost;
+import dev.millrace.source.CopyPlan.Snapshot;
 import dev.millrace.source.internal.ScanLimiter;
-import dev.millrace.source.mongo.MongoSourceOptions;
+import dev.millrace.source.mongo.options.MongoSourceOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;

@@ -1,6 +1,6 @@
 package dev.millrace.connect.task;
 
-import dev.millrace.connect.CapturePlan;
+import dev.millrace.connect.plan.CapturePlan;
 import dev.millrace.source.internal.ScanLimiter;
 import java.util.ArrayList;
 import java.util.List;

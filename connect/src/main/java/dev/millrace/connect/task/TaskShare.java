@@ -3,7 +3,7 @@ package dev.millrace.connect.task;
 import dev.millrace.connect.offsets.CollectionRange;
 import dev.millrace.connect.offsets.DividedCollections;
 import dev.millrace.model.Namespace;
-import dev.millrace.source.mongo.Scope;
+import dev.millrace.source.mongo.options.Scope;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

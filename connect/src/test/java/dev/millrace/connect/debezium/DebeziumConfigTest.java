@@ -3,14 +3,14 @@ package dev.millrace.connect.debezium;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.millrace.connect.CapturePlan;
+import dev.millrace.connect.plan.CapturePlan;
 import dev.millrace.lab.OtherConnector;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
 import dev.millrace.source.StartFrom;
-import dev.millrace.source.mongo.Scope;
+import dev.millrace.source.mongo.options.Scope;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,11 +2,11 @@ package dev.millrace.connect.debezium;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.connect.CapturePlan;
 import dev.millrace.connect.Compared;
 import dev.millrace.connect.MillraceRecords;
 import dev.millrace.connect.Writes;
 import dev.millrace.connect.offsets.Entry;
+import dev.millrace.connect.plan.CapturePlan;
 import dev.millrace.connect.record.OutgoingRecord;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.MongoServers;

@@ -3,7 +3,7 @@ package dev.millrace.connect.mongokafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.millrace.connect.CapturePlan;
+import dev.millrace.connect.plan.CapturePlan;
 import dev.millrace.connect.record.RecordFormat;
 import dev.millrace.lab.OtherConnector;
 import dev.millrace.model.Change;

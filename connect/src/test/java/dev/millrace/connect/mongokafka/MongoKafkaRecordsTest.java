@@ -2,10 +2,10 @@ package dev.millrace.connect.mongokafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.connect.CapturePlan;
 import dev.millrace.connect.Compared;
 import dev.millrace.connect.MillraceRecords;
 import dev.millrace.connect.Writes;
+import dev.millrace.connect.plan.CapturePlan;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.OtherConnector;

@@ -11,7 +11,7 @@ import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
 import dev.millrace.model.Term;
-import dev.millrace.source.mongo.Scope;
+import dev.millrace.source.mongo.options.Scope;
 import dev.millrace.testing.Changes;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -11,7 +11,7 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
 import dev.millrace.model.Term;
-import dev.millrace.source.mongo.internal.connection.MongoRefusals;
+import dev.millrace.source.mongo.connection.MongoRefusals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

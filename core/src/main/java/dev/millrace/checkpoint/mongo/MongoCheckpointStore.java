@@ -21,8 +21,6 @@ import dev.millrace.checkpoint.internal.CheckpointUpdate;
 import dev.millrace.checkpoint.internal.Continuity;
 import dev.millrace.checkpoint.internal.StoredHolder;
 import dev.millrace.checkpoint.internal.stop.StoredStops;
-import dev.millrace.internal.Internal;
-import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.advice.Messages;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
@@ -33,9 +31,9 @@ import dev.millrace.model.Term;
 import dev.millrace.source.Scanning;
 import dev.millrace.source.mongo.Members;
 import dev.millrace.source.mongo.ScanningOpener;
-import dev.millrace.source.mongo.internal.connection.MongoClients;
-import dev.millrace.source.mongo.internal.connection.MongoFailures;
-import dev.millrace.source.mongo.internal.connection.ServerFacts;
+import dev.millrace.source.mongo.connection.MongoClients;
+import dev.millrace.source.mongo.connection.MongoFailures;
+import dev.millrace.source.mongo.connection.ServerFacts;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -64,7 +62,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Also reads the documents of mongodb-nats-connector in the same collection, {@code {_id:
  * ObjectId, value: token}}. A pipeline without a position resumes from their newest token.
  */
-@Unlisted
 public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
   /** The timeout keeps a missing majority from blocking the thread for ever. */
   private static final WriteConcern MAJORITY =
@@ -120,7 +117,6 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
   }
 
   /** As the other constructor, but also accepts a server that the pipeline may scan. */
-  @Internal
   public MongoCheckpointStore(String uri, Namespace namespace, String pipeline, Scanning scanning) {
     this(uri, namespace, pipeline);
     this.scanning = scanning;
@@ -162,7 +158,6 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
   /**
    * Names the pipeline's collections, by which it chooses among the tokens of several connectors.
    */
-  @Internal
   public MongoCheckpointStore following(Predicate<Namespace> collections) {
     follows = collections;
     return this;
@@ -174,7 +169,6 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
   }
 
   @Override
-  @Internal
   public Begun beginAfterTerm(Term seen, Holder holder) {
     return begin(holder, stored -> StoredStops.requireTerm(seen, stored));
   }
@@ -196,7 +190,6 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
   }
 
   @Override
-  @Internal
   public boolean isApartFromTarget() {
     return inSource;
   }
@@ -468,7 +461,6 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
         });
   }
 
-  @Internal
   @Override
   public void deleteCheckpoint(Term term) {
     BsonDocument update =

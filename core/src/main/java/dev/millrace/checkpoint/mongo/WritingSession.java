@@ -2,8 +2,7 @@ package dev.millrace.checkpoint.mongo;
 
 import com.mongodb.MongoCommandException;
 import com.mongodb.client.MongoClient;
-import dev.millrace.internal.Unlisted;
-import dev.millrace.source.mongo.internal.connection.MongoRefusals;
+import dev.millrace.source.mongo.connection.MongoRefusals;
 import java.util.List;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -15,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * killed process leaves its transaction open. That would block the next write of this document for
  * a minute ({@code transactionLifetimeLimitSeconds}).
  */
-@Unlisted
 public final class WritingSession {
   /** The field of the checkpoint document that has the session's id. */
   public static final String FIELD = "session";

@@ -1,6 +1,2 @@
-/**
- * Stores checkpoints, and the list of a cluster's Millrace instances, in a MongoDB collection.
- *
- * <p>Start at {@code MongoCheckpointStore}. {@code MongoRosterStore} stores the list of instances.
- */
+/** Stores checkpoints in a MongoDB collection. Start at {@code MongoCheckpointStore}. */
 package dev.millrace.checkpoint.mongo;

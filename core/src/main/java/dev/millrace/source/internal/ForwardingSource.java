@@ -1,6 +1,6 @@
 package dev.millrace.source.internal;
 
-import dev.millrace.internal.PrivateFingerprints;
+import dev.millrace.checkpoint.internal.scope.PrivateFingerprints;
 import dev.millrace.model.Batch;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Landmark;

@@ -3,7 +3,7 @@ package dev.millrace.source.internal;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
-import dev.millrace.model.internal.CollectionEnd;
+import dev.millrace.source.CollectionEnd;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.OplogState;
 import dev.millrace.source.internal.ScanBudget.Granted;

@@ -1,8 +1,8 @@
 package dev.millrace.source.internal;
 
-import dev.millrace.internal.owner.Origin;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
+import dev.millrace.owner.Origin;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.ScanLimit;
 import dev.millrace.source.Source;

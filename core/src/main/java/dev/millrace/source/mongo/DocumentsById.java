@@ -3,17 +3,15 @@ package dev.millrace.source.mongo;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoIterable;
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.ExactBson;
 import dev.millrace.model.Namespace;
-import dev.millrace.source.mongo.internal.protocol.IdQuery;
+import dev.millrace.source.mongo.protocol.IdQuery;
 import java.util.List;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.bson.RawBsonDocument;
 
 /** Finds documents by {@code _id} as the source does, for a target that is a MongoDB too. */
-@Unlisted
 public final class DocumentsById {
   private DocumentsById() {}
 

@@ -1,6 +1,6 @@
 package dev.millrace.source.mongo;
 
-import dev.millrace.source.mongo.internal.protocol.QueryExpression;
+import dev.millrace.source.mongo.protocol.QueryExpression;
 import java.util.List;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;

@@ -1,13 +1,11 @@
 package dev.millrace.source.mongo;
 
-import dev.millrace.internal.Unlisted;
-import dev.millrace.source.mongo.internal.protocol.QueryExpression;
-import dev.millrace.source.mongo.internal.protocol.UnsupportedQueryException;
+import dev.millrace.source.mongo.protocol.QueryExpression;
+import dev.millrace.source.mongo.protocol.UnsupportedQueryException;
 import java.util.function.BiConsumer;
 import org.bson.BsonDocument;
 
 /** Checks a filter without a server. */
-@Unlisted
 public final class FilterSyntax {
   private FilterSyntax() {}
 

@@ -1,6 +1,5 @@
 package dev.millrace.source.mongo;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.settings.AddressParts;
 import dev.millrace.settings.IgnoredSetting;
 import java.util.ArrayList;
@@ -10,7 +9,6 @@ import java.util.function.Predicate;
 /**
  * Finds the parts of a MongoDB connection string that the driver accepts and Millrace overrules.
  */
-@Unlisted
 public final class IgnoredUriParts {
   private static final List<String> READ_AND_WRITE_CONCERNS =
       List.of("readConcernLevel", "w", "wtimeoutMS", "wtimeout", "journal", "j", "safe");

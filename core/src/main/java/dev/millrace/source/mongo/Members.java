@@ -6,12 +6,11 @@ import com.mongodb.ReadPreference;
 import com.mongodb.ServerAddress;
 import com.mongodb.client.MongoClient;
 import com.mongodb.connection.ClusterConnectionMode;
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
-import dev.millrace.source.mongo.internal.connection.ConnectionStrings;
-import dev.millrace.source.mongo.internal.connection.MongoClients;
-import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import dev.millrace.source.mongo.connection.ConnectionStrings;
+import dev.millrace.source.mongo.connection.MongoClients;
+import dev.millrace.source.mongo.connection.MongoFailures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +27,6 @@ import org.bson.BsonString;
  * Diagnoses the servers of a URI over direct connections. A normal client cannot see a replica set
  * that was never initiated, or whose configuration lacks the server's own host.
  */
-@Unlisted
 public final class Members {
   private static final int INVALID_CONFIG = 93;
   private static final String DEFAULT_SET = "rs0";
@@ -194,7 +192,7 @@ public final class Members {
   }
 
   /** Describes the server of a URI that is already known to be a standalone. */
-  static Member standalone(String uri) {
+  public static Member standalone(String uri) {
     ServerAddress address = new ServerAddress(ConnectionStrings.parse(uri).getHosts().getFirst());
     return new Member(uri, address.toString(), Condition.STANDALONE, DEFAULT_SET);
   }

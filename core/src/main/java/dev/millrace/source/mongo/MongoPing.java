@@ -3,11 +3,10 @@ package dev.millrace.source.mongo;
 import com.mongodb.ReadPreference;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Probe;
 import dev.millrace.settings.Secret;
-import dev.millrace.source.mongo.internal.connection.ConnectionStrings;
-import dev.millrace.source.mongo.internal.connection.TxtRecord;
+import dev.millrace.source.mongo.connection.ConnectionStrings;
+import dev.millrace.source.mongo.connection.TxtRecord;
 import java.util.concurrent.TimeUnit;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -17,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * Pings a deployment's primary. A deployment without a primary fails the probe, even if its
  * secondaries respond.
  */
-@Unlisted
 public final class MongoPing implements Probe {
   private final Secret uri;
   private @Nullable MongoClient client;

@@ -5,8 +5,6 @@ import com.mongodb.MongoException;
 import com.mongodb.MongoTimeoutException;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
-import dev.millrace.internal.Internal;
-import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.log.LogContext;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
@@ -20,20 +18,21 @@ import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
 import dev.millrace.source.internal.PagedReads;
-import dev.millrace.source.mongo.internal.connection.MongoClients;
-import dev.millrace.source.mongo.internal.connection.MongoFailures;
-import dev.millrace.source.mongo.internal.connection.RequestTimes;
-import dev.millrace.source.mongo.internal.connection.ServerFacts;
-import dev.millrace.source.mongo.internal.lookup.PositionCollections;
-import dev.millrace.source.mongo.internal.protocol.StreamCommands.From;
-import dev.millrace.source.mongo.internal.snapshot.MongoPagedReads;
-import dev.millrace.source.mongo.internal.snapshot.MongoSnapshotSource;
-import dev.millrace.source.mongo.internal.stream.FilterCollations;
-import dev.millrace.source.mongo.internal.stream.Landmarks;
-import dev.millrace.source.mongo.internal.stream.MajorityWatch;
-import dev.millrace.source.mongo.internal.stream.MongoSource;
-import dev.millrace.source.mongo.internal.stream.ShardWatch;
-import dev.millrace.source.mongo.internal.stream.StreamWatch;
+import dev.millrace.source.mongo.connection.MongoClients;
+import dev.millrace.source.mongo.connection.MongoFailures;
+import dev.millrace.source.mongo.connection.RequestTimes;
+import dev.millrace.source.mongo.connection.ServerFacts;
+import dev.millrace.source.mongo.lookup.PositionCollections;
+import dev.millrace.source.mongo.options.MongoSourceOptions;
+import dev.millrace.source.mongo.protocol.StreamCommands.From;
+import dev.millrace.source.mongo.snapshot.MongoPagedReads;
+import dev.millrace.source.mongo.snapshot.MongoSnapshotSource;
+import dev.millrace.source.mongo.stream.FilterCollations;
+import dev.millrace.source.mongo.stream.Landmarks;
+import dev.millrace.source.mongo.stream.MajorityWatch;
+import dev.millrace.source.mongo.stream.MongoSource;
+import dev.millrace.source.mongo.stream.ShardWatch;
+import dev.millrace.source.mongo.stream.StreamWatch;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -47,7 +46,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Opens change streams, each with a client and a session of its own. */
-@Unlisted
 public final class MongoSourceOpener implements SourceOpener {
   private static final Logger LOG = LoggerFactory.getLogger(MongoSourceOpener.class);
   private static final Executor OWN_THREAD =
@@ -187,7 +185,6 @@ public final class MongoSourceOpener implements SourceOpener {
   }
 
   /** Opens a reader of any collections, whatever the scope is. */
-  @Internal
   public PagedReads paging() {
     return translatingErrors(() -> new MongoPagedReads(options));
   }

@@ -1,14 +1,12 @@
 package dev.millrace.source.mongo;
 
-import dev.millrace.internal.Internal;
-import dev.millrace.internal.Unlisted;
 import dev.millrace.settings.Addresses;
 import dev.millrace.settings.DatabaseLogin;
 import dev.millrace.settings.Settings;
 import dev.millrace.source.Secondaries;
-import dev.millrace.source.mongo.internal.connection.ConnectionStrings;
-import dev.millrace.source.mongo.internal.connection.MongoLogins;
-import dev.millrace.source.mongo.internal.connection.UriPreference;
+import dev.millrace.source.mongo.connection.ConnectionStrings;
+import dev.millrace.source.mongo.connection.MongoLogins;
+import dev.millrace.source.mongo.connection.UriPreference;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -23,7 +21,6 @@ import java.util.regex.Pattern;
  * Validates a MongoDB connection string without network access. It never passes on the driver's
  * messages, because they may quote the password.
  */
-@Unlisted
 public final class MongoUri {
   public static final String EXPECTED =
       "mongodb://host:27017/database or mongodb+srv://host/database";
@@ -74,7 +71,6 @@ public final class MongoUri {
    * @param key the setting that has the URI
    * @param uri empty if the setting is missing
    */
-  @Internal
   public static String withLogin(Settings settings, String key, String uri) {
     String complete =
         DatabaseLogin.in(settings, key, uri).map(login -> MongoLogins.with(uri, login)).orElse(uri);

@@ -1,7 +1,7 @@
 package dev.millrace.source.mongo;
 
 import dev.millrace.model.Nearest;
-import dev.millrace.source.mongo.internal.connection.ConnectionStrings;
+import dev.millrace.source.mongo.connection.ConnectionStrings;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

@@ -7,7 +7,6 @@ import com.mongodb.MongoException;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.model.Filters;
 import com.mongodb.connection.ClusterConnectionMode;
-import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.advice.Mongosh;
 import dev.millrace.internal.advice.SkippedViews;
 import dev.millrace.internal.log.Warning;
@@ -23,16 +22,18 @@ import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
 import dev.millrace.source.Source;
 import dev.millrace.source.StartFrom;
-import dev.millrace.source.mongo.internal.connection.Atlas;
-import dev.millrace.source.mongo.internal.connection.ConnectionStrings;
-import dev.millrace.source.mongo.internal.connection.MongoClients;
-import dev.millrace.source.mongo.internal.connection.MongoFailures;
-import dev.millrace.source.mongo.internal.connection.MongoRefusals;
-import dev.millrace.source.mongo.internal.connection.RemovedShards;
-import dev.millrace.source.mongo.internal.connection.ServerFacts;
-import dev.millrace.source.mongo.internal.lookup.PositionCollections;
-import dev.millrace.source.mongo.internal.protocol.DocumentReads;
-import dev.millrace.source.mongo.internal.stream.FilterCollations;
+import dev.millrace.source.mongo.connection.Atlas;
+import dev.millrace.source.mongo.connection.ConnectionStrings;
+import dev.millrace.source.mongo.connection.MongoClients;
+import dev.millrace.source.mongo.connection.MongoFailures;
+import dev.millrace.source.mongo.connection.MongoRefusals;
+import dev.millrace.source.mongo.connection.RemovedShards;
+import dev.millrace.source.mongo.connection.ServerFacts;
+import dev.millrace.source.mongo.lookup.PositionCollections;
+import dev.millrace.source.mongo.options.MongoSourceOptions;
+import dev.millrace.source.mongo.options.Scope;
+import dev.millrace.source.mongo.protocol.DocumentReads;
+import dev.millrace.source.mongo.stream.FilterCollations;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -48,7 +49,6 @@ import org.jspecify.annotations.Nullable;
  * Checks the source for {@code millrace check}, without moving data. Each finding is a passed
  * check, a warning or an error.
  */
-@Unlisted
 public final class Preflight {
   private static final int MAX_NAMES = 10;
 

@@ -1,6 +1,5 @@
 package dev.millrace.source.mongo;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.advice.SkippedViews;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
@@ -17,7 +16,8 @@ import dev.millrace.source.Scanning.When;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
-import dev.millrace.source.mongo.internal.scan.ScannedServer;
+import dev.millrace.source.mongo.options.MongoSourceOptions;
+import dev.millrace.source.mongo.scan.ScannedServer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +26,6 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** Extends the {@link Preflight} of a pipeline that may scan. For one check. */
-@Unlisted
 public final class ScanCheck {
   private static final String LEFT_OUT = "MR-SOURCE-NO-STREAM";
 

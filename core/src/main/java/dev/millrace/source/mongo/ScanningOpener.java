@@ -2,10 +2,7 @@ package dev.millrace.source.mongo;
 
 import com.mongodb.MongoException;
 import com.mongodb.client.MongoClient;
-import dev.millrace.internal.Internal;
-import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.log.Warning;
-import dev.millrace.internal.owner.Origin;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CopyState;
@@ -13,6 +10,7 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.owner.Origin;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Scanning;
 import dev.millrace.source.Scanning.When;
@@ -20,21 +18,22 @@ import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
 import dev.millrace.source.internal.fields.NamedField;
-import dev.millrace.source.internal.fields.SourceSamples;
-import dev.millrace.source.internal.fields.UnknownFields;
 import dev.millrace.source.internal.holds.Holds;
-import dev.millrace.source.mongo.internal.connection.MongoClients;
-import dev.millrace.source.mongo.internal.connection.MongoFailures;
-import dev.millrace.source.mongo.internal.connection.RequestTimes;
-import dev.millrace.source.mongo.internal.connection.ServerFacts;
-import dev.millrace.source.mongo.internal.fields.SourceFields;
-import dev.millrace.source.mongo.internal.privacy.PrivacyHolds;
-import dev.millrace.source.mongo.internal.scan.EmptyStream;
-import dev.millrace.source.mongo.internal.scan.SameServer;
-import dev.millrace.source.mongo.internal.scan.ScanClock;
-import dev.millrace.source.mongo.internal.scan.ScanReader;
-import dev.millrace.source.mongo.internal.scan.ScannedNames;
-import dev.millrace.source.mongo.internal.scan.ScannedServer;
+import dev.millrace.source.mongo.connection.MongoClients;
+import dev.millrace.source.mongo.connection.MongoFailures;
+import dev.millrace.source.mongo.connection.RequestTimes;
+import dev.millrace.source.mongo.connection.ServerFacts;
+import dev.millrace.source.mongo.fields.SourceFields;
+import dev.millrace.source.mongo.fields.SourceSamples;
+import dev.millrace.source.mongo.fields.UnknownFields;
+import dev.millrace.source.mongo.holds.PrivacyHolds;
+import dev.millrace.source.mongo.options.MongoSourceOptions;
+import dev.millrace.source.mongo.scan.EmptyStream;
+import dev.millrace.source.mongo.scan.SameServer;
+import dev.millrace.source.mongo.scan.ScanClock;
+import dev.millrace.source.mongo.scan.ScanReader;
+import dev.millrace.source.mongo.scan.ScannedNames;
+import dev.millrace.source.mongo.scan.ScannedServer;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -61,7 +60,6 @@ import org.slf4j.LoggerFactory;
  * edits} parameters hold the collections that an operator has added to or removed from the
  * configured ones.
  */
-@Unlisted
 public final class ScanningOpener implements SourceOpener, Origin.Known {
   private static final Logger LOG = LoggerFactory.getLogger(ScanningOpener.class);
 
@@ -129,7 +127,6 @@ public final class ScanningOpener implements SourceOpener, Origin.Known {
   }
 
   /** Compares the fields in the source's settings, and these of the target, with the documents. */
-  @Internal
   public List<Finding> checkFields(List<NamedField> ofTarget, CopyState.Edits edits) {
     List<NamedField> fields = SourceFields.with(ofTarget, options);
     if (fields.isEmpty()) {
@@ -139,7 +136,6 @@ public final class ScanningOpener implements SourceOpener, Origin.Known {
   }
 
   /** Creates the holds of a pipeline that reads from this source. */
-  @Internal
   public Holds holds(Predicate<Namespace> needsEveryChange) {
     return new PrivacyHolds(options, this::sampling, needsEveryChange, System::nanoTime);
   }
@@ -210,7 +206,7 @@ public final class ScanningOpener implements SourceOpener, Origin.Known {
         : e;
   }
 
-  static boolean isForLackOfStream(Failure failure) {
+  public static boolean isForLackOfStream(Failure failure) {
     return failure instanceof Failure.Fatal && NO_STREAM.contains(failure.code());
   }
 
@@ -431,7 +427,6 @@ public final class ScanningOpener implements SourceOpener, Origin.Known {
     }
   }
 
-  @Internal
   @Override
   public Origin origin(CopyState.Edits edits) {
     return new Origin(

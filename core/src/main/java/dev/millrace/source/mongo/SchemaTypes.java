@@ -2,7 +2,6 @@ package dev.millrace.source.mongo;
 
 import com.mongodb.MongoCommandException;
 import com.mongodb.client.MongoClient;
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
@@ -11,12 +10,13 @@ import dev.millrace.sink.internal.KeptRows;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.PrivateFields;
 import dev.millrace.source.Scanning;
-import dev.millrace.source.mongo.internal.connection.ConcurrentRequests;
-import dev.millrace.source.mongo.internal.connection.MongoClients;
-import dev.millrace.source.mongo.internal.connection.ServerFacts;
-import dev.millrace.source.mongo.internal.lookup.PositionCollections;
-import dev.millrace.source.mongo.internal.snapshot.FractionSearch;
-import dev.millrace.source.mongo.internal.snapshot.SamplesAhead;
+import dev.millrace.source.mongo.connection.ConcurrentRequests;
+import dev.millrace.source.mongo.connection.MongoClients;
+import dev.millrace.source.mongo.connection.ServerFacts;
+import dev.millrace.source.mongo.lookup.PositionCollections;
+import dev.millrace.source.mongo.options.MongoSourceOptions;
+import dev.millrace.source.mongo.snapshot.FractionSearch;
+import dev.millrace.source.mongo.snapshot.SamplesAhead;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.DeclaredTypes;
 import java.util.ArrayList;
@@ -41,7 +41,6 @@ import org.slf4j.LoggerFactory;
  * Reads field types from the {@code $jsonSchema} of a collection's validator, and samples its
  * documents. Connects on first use.
  */
-@Unlisted
 public final class SchemaTypes implements DeclaredTypes {
   private static final Logger LOG = LoggerFactory.getLogger(SchemaTypes.class);
 

@@ -7,9 +7,10 @@ import dev.millrace.model.Finding;
 import dev.millrace.source.Secondaries;
 import dev.millrace.source.Source;
 import dev.millrace.source.StartFrom;
-import dev.millrace.source.mongo.internal.connection.SecondaryMembers;
-import dev.millrace.source.mongo.internal.connection.UriPreference;
-import dev.millrace.source.mongo.internal.connection.UsableSecondary;
+import dev.millrace.source.mongo.connection.SecondaryMembers;
+import dev.millrace.source.mongo.connection.UriPreference;
+import dev.millrace.source.mongo.connection.UsableSecondary;
+import dev.millrace.source.mongo.options.MongoSourceOptions;
 import java.util.Objects;
 import java.util.Optional;
 

@@ -3,9 +3,8 @@ package dev.millrace.source.mongo;
 import dev.millrace.codes.Code;
 import dev.millrace.codes.CodeSection;
 import dev.millrace.codes.Reaction;
-import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.advice.SkippedViews;
-import dev.millrace.source.mongo.internal.privacy.PrivateFieldRewriter;
+import dev.millrace.source.mongo.privacy.PrivateFieldRewriter;
 import java.util.List;
 
 /**
@@ -14,7 +13,6 @@ import java.util.List;
  * @deprecated Public only for the service loader. Use {@link dev.millrace.codes.Codes#all}.
  */
 @Deprecated
-@Unlisted
 public final class SourceCodes implements CodeSection {
   @Override
   public String title() {

@@ -11,14 +11,16 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Nearest;
 import dev.millrace.source.PrivateFields.Field;
 import dev.millrace.source.Subset;
-import dev.millrace.source.internal.fields.FieldSample;
 import dev.millrace.source.internal.fields.NamedField;
-import dev.millrace.source.internal.fields.SourceSamples;
-import dev.millrace.source.mongo.internal.connection.MongoRefusals;
-import dev.millrace.source.mongo.internal.fields.CollectionSample;
-import dev.millrace.source.mongo.internal.lookup.PositionCollections;
-import dev.millrace.source.mongo.internal.privacy.PrivateFieldRewriter;
-import dev.millrace.source.mongo.internal.protocol.DocumentReads;
+import dev.millrace.source.mongo.connection.MongoRefusals;
+import dev.millrace.source.mongo.fields.CollectionSample;
+import dev.millrace.source.mongo.fields.FieldSample;
+import dev.millrace.source.mongo.fields.SourceSamples;
+import dev.millrace.source.mongo.lookup.PositionCollections;
+import dev.millrace.source.mongo.options.MongoSourceOptions;
+import dev.millrace.source.mongo.options.Scope;
+import dev.millrace.source.mongo.privacy.PrivateFieldRewriter;
+import dev.millrace.source.mongo.protocol.DocumentReads;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -38,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * Finds names in the configuration that match nothing in MongoDB: a misspelt one has no effect.
  * Skips a check if the MongoDB user lacks the privilege for it.
  */
-final class UnusedRules {
+public final class UnusedRules {
   private static final int SAMPLED_DOCUMENTS = 1_000;
   private static final Bson NEWEST_FIRST = Sorts.descending("_id");
   private static final Bson OLDEST_FIRST = Sorts.ascending("_id");
@@ -54,14 +56,14 @@ final class UnusedRules {
   private final boolean hasViews;
   private @Nullable List<Namespace> existing;
 
-  UnusedRules(MongoClient client, MongoSourceOptions options) {
+  public UnusedRules(MongoClient client, MongoSourceOptions options) {
     this(client, options, false);
   }
 
   /**
    * @param hasViews whether the pipeline can read views and time series
    */
-  UnusedRules(MongoClient client, MongoSourceOptions options, boolean hasViews) {
+  public UnusedRules(MongoClient client, MongoSourceOptions options, boolean hasViews) {
     this.hasViews = hasViews;
     this.client = client;
     this.reads = DocumentReads.ofSamples(client, options);
@@ -214,7 +216,7 @@ final class UnusedRules {
   }
 
   /** The samples of the pipeline's collections. */
-  SourceSamples samples() {
+  public SourceSamples samples() {
     Map<Namespace, FieldSample> collections =
         ifAllowed(() -> existing().stream().filter(scope::includes)).stream()
             .collect(Collectors.toMap(it -> it, it -> new CollectionSample(reads, it)));

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Begun;
 import dev.millrace.checkpoint.CheckpointStore.Owner;
-import dev.millrace.ha.Roster;
-import dev.millrace.ha.RosterStore;
 import dev.millrace.lab.Lab;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
@@ -15,7 +13,6 @@ import dev.millrace.testing.Changes;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.MongoFault;
 import dev.millrace.testing.NeedsServers;
-import java.util.Map;
 import java.util.Optional;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -95,34 +92,5 @@ class FaultyWritesTest {
     Checkpoint later = next(term);
     store.save(later);
     assertThat(stored().checkpoint()).contains(later);
-  }
-
-  /** A second group in place of the first would have all of them elect anew. */
-  @ParameterizedTest
-  @EnumSource
-  void formsAClusterOnce(MongoFault fault) {
-    try (RosterStore roster = new MongoRosterStore(uri(), place, "cluster")) {
-      fault.during(
-          Lab.mongo(),
-          "update",
-          () -> {
-            roster.seen("one", "host:1", "", true);
-            return true;
-          });
-      roster.seen("one", "host:1", "", false);
-      Roster alone = roster.read().orElseThrow();
-      assertThat(alone.instances()).containsOnlyKeys("one");
-      fault.during(
-          Lab.mongo(),
-          "update",
-          () -> {
-            roster.form(alone, Map.of("one", "host:1"));
-            return true;
-          });
-      Optional<Roster.Group> formed = roster.read().orElseThrow().group();
-      assertThat(formed).isPresent();
-      roster.form(alone, Map.of("one", "host:1"));
-      assertThat(roster.read().orElseThrow().group()).isEqualTo(formed);
-    }
   }
 }

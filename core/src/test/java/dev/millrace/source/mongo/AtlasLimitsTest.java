@@ -16,10 +16,10 @@ import dev.millrace.model.Finding.Level;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.PreImage;
-import dev.millrace.source.Secondaries;
 import dev.millrace.source.Source;
-import dev.millrace.source.mongo.internal.connection.MongoFailures;
-import dev.millrace.source.mongo.internal.protocol.NameFilter;
+import dev.millrace.source.mongo.connection.MongoFailures;
+import dev.millrace.source.mongo.options.Scope;
+import dev.millrace.source.mongo.protocol.NameFilter;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.SystemTest;
 import java.util.Arrays;
@@ -165,15 +165,6 @@ class AtlasLimitsTest {
     assertThat(match.toJson())
         .contains("\"ns.db\": \"shop\"", "\"ns.db\": {\"$regularExpression\"")
         .doesNotContain("\"ns.db\": {\"$in\"", "\"ns\":");
-  }
-
-  /** Atlas does not take the option {@code authorizedDatabases}. */
-  @Test
-  void listsTheDatabasesWithoutTheOptionThatIsRefused() {
-    refuse(doc("{times: 1}"), "", "listDatabases");
-    try (MongoTables tables = new MongoTables(servers.uri(), Secondaries.NONE)) {
-      assertThat(tables.databases(Optional.empty())).contains("shop");
-    }
   }
 
   @Test

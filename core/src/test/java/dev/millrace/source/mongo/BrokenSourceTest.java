@@ -15,7 +15,7 @@ import dev.millrace.model.Finding.Level;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Term;
 import dev.millrace.source.Source;
-import dev.millrace.source.mongo.internal.connection.KeepAlive;
+import dev.millrace.source.mongo.connection.KeepAlive;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import java.util.Optional;

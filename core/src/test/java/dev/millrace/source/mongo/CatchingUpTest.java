@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.lab.Lab;
 import dev.millrace.source.Source;
-import dev.millrace.source.mongo.internal.protocol.QueryExpression;
-import dev.millrace.source.mongo.internal.protocol.StreamCommands;
-import dev.millrace.source.mongo.internal.protocol.StreamCommands.From;
+import dev.millrace.source.mongo.protocol.QueryExpression;
+import dev.millrace.source.mongo.protocol.StreamCommands;
+import dev.millrace.source.mongo.protocol.StreamCommands.From;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import java.util.ArrayList;

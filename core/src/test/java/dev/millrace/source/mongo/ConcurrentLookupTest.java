@@ -18,6 +18,7 @@ import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
 import dev.millrace.source.StartFrom;
 import dev.millrace.source.internal.exact.TimedSource;
+import dev.millrace.source.mongo.options.MongoSourceOptions;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import java.time.Duration;

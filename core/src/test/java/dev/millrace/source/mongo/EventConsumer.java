@@ -21,17 +21,17 @@ import org.bson.BsonDocument;
 import org.jspecify.annotations.Nullable;
 
 /** A consumer of events, which ignores the patches of documents that it lacks. Thread-safe. */
-final class EventConsumer implements Sink {
+public final class EventConsumer implements Sink {
   private final Map<String, Map<Integer, BsonDocument>> collections = new HashMap<>();
   private final Map<String, Set<Integer>> stale = new HashMap<>();
   private Optional<Checkpoint> checkpoint = Optional.empty();
 
   /** Copies of the documents, in the order of their ids. */
-  synchronized List<BsonDocument> documents(String collection) {
+  public synchronized List<BsonDocument> documents(String collection) {
     return in(collection).values().stream().map(BsonDocument::clone).toList();
   }
 
-  synchronized boolean has(String collection, int id) {
+  public synchronized boolean has(String collection, int id) {
     return in(collection).containsKey(id);
   }
 

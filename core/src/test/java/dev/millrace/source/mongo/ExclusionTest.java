@@ -8,6 +8,7 @@ import dev.millrace.lab.Lab;
 import dev.millrace.model.Change;
 import dev.millrace.model.Finding;
 import dev.millrace.source.CopySource;
+import dev.millrace.source.mongo.options.Scope;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import java.util.List;

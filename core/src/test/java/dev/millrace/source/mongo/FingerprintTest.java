@@ -8,6 +8,8 @@ import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
 import dev.millrace.source.PrivateFields;
 import dev.millrace.source.Subset;
+import dev.millrace.source.mongo.options.MongoSourceOptions;
+import dev.millrace.source.mongo.options.Scope;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;

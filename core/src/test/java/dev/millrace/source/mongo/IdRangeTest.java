@@ -11,6 +11,8 @@ import dev.millrace.model.CopyState;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
 import dev.millrace.source.StartFrom;
+import dev.millrace.source.mongo.options.IdRange;
+import dev.millrace.source.mongo.options.MongoSourceOptions;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import java.util.ArrayList;

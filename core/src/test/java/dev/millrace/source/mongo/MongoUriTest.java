@@ -4,8 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mongodb.ConnectionString;
-import dev.millrace.embedded.Replication;
-import dev.millrace.source.mongo.internal.connection.ConnectionStrings;
+import dev.millrace.source.mongo.connection.ConnectionStrings;
 import java.lang.reflect.Field;
 import java.util.Locale;
 import java.util.Set;
@@ -55,7 +54,7 @@ class MongoUriTest {
     assertThat(optionFaults(options)).hasLineCount(1).contains(reason).doesNotContain("hunter2");
     assertThat(MongoUri.fault(uri).orElseThrow()).contains(reason);
     assertThat(MongoUri.fault(uri.replace("://", "+srv://")).orElseThrow()).contains(reason);
-    assertThatThrownBy(() -> Replication.builder("copy", uri)).hasMessageContaining(reason);
+
     assertThatThrownBy(() -> ConnectionStrings.settings(uri)).hasMessageContaining(reason);
   }
 

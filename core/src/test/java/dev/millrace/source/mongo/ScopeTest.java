@@ -14,6 +14,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
 import dev.millrace.source.StartFrom;
+import dev.millrace.source.mongo.options.Scope;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import java.util.Arrays;

@@ -23,8 +23,6 @@ import dev.millrace.source.Secondaries;
 import dev.millrace.source.Secondaries.Reads;
 import dev.millrace.source.Source;
 import dev.millrace.source.StartFrom;
-import dev.millrace.source.Subset;
-import dev.millrace.source.Tables;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Patience;
@@ -153,24 +151,6 @@ class SecondaryReadsTest {
       Copying clone = Copying.of(source, r.named("clone"));
 
       assertThat(Copying.keys(whileItLags(() -> clone.read(Copying.ALL, before, 100)))).hasSize(51);
-    }
-  }
-
-  @Test
-  void theTapsReadsWaitForALaggingSecondary() {
-    insertEverywhere(1);
-    try (MongoTables tables = new MongoTables(servers.uri(), tagged)) {
-      servers.holdReplication(member);
-      orders.insertOne(doc("{_id: 2}"));
-      assertThat(whileItLags(() -> tables.greatestId(r.named("orders"))))
-          .contains(new BsonInt32(2));
-
-      servers.holdReplication(member);
-      orders.insertOne(doc("{_id: 3}"));
-      try (Tables.Ordered read =
-          whileItLags(() -> tables.inOrder(r.named("orders"), "_id", null, true, Subset.ALL))) {
-        assertThat(read.read()).hasSize(3);
-      }
     }
   }
 

@@ -12,7 +12,6 @@ import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.Updates;
-import dev.millrace.embedded.Replication;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.ShardedCluster;
 import dev.millrace.lab.TcpProxy;
@@ -32,7 +31,10 @@ import dev.millrace.source.Scanning;
 import dev.millrace.source.Source;
 import dev.millrace.source.Subset;
 import dev.millrace.source.mongo.Replica.Mode;
-import dev.millrace.source.mongo.internal.protocol.IdQuery;
+import dev.millrace.source.mongo.options.EventRules;
+import dev.millrace.source.mongo.options.MongoSourceOptions;
+import dev.millrace.source.mongo.options.Scope;
+import dev.millrace.source.mongo.protocol.IdQuery;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Patience;
@@ -41,7 +43,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -321,28 +322,6 @@ class ShardedSourceTest {
       replica.catchUp();
       replica.assertEqualToSource("orders", 1);
     }
-  }
-
-  @Test
-  void eachBatchOfAPipelineHasBothPartsOfATransaction() {
-    int transfers = 40;
-    List<Integer> batchSizes = new CopyOnWriteArrayList<>();
-    try (Replication replication =
-            Replication.builder("transfers", cluster.uri(name))
-                .closeWithin(Patience.LIMIT)
-                .changesOnly()
-                .lastPosition(() -> null)
-                .start(batch -> batchSizes.add(batch.size()));
-        ClientSession session = cluster.client().startSession()) {
-      Awaitility.await().until(() -> replication.state().name().equals("running"));
-      for (int i = 0; i < transfers; i++) {
-        List<BsonDocument> parts = List.of(user(2 * i, "Berlin"), user(2 * i + 1, "Paris"));
-        session.withTransaction(() -> users.insertMany(session, parts));
-      }
-      Awaitility.await()
-          .until(() -> batchSizes.stream().mapToInt(size -> size).sum() >= 2 * transfers);
-    }
-    assertThat(batchSizes).allMatch(size -> size % 2 == 0);
   }
 
   @Test

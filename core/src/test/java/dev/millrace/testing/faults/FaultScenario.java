@@ -9,8 +9,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoCollection;
-import dev.millrace.engine.Supervisor;
-import dev.millrace.engine.Supervisors;
+import dev.millrace.engine.supervisor.Supervisor;
+import dev.millrace.engine.supervisor.Supervisors;
 import dev.millrace.model.Operation;
 import java.time.Duration;
 import java.util.EnumSet;

@@ -9,14 +9,14 @@ import static org.awaitility.Awaitility.await;
 
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoCollection;
-import dev.millrace.engine.Elections;
 import dev.millrace.engine.PipelinePlan;
 import dev.millrace.engine.PipelineState;
-import dev.millrace.engine.Supervisor;
-import dev.millrace.engine.Supervisors;
+import dev.millrace.engine.supervisor.Supervisor;
+import dev.millrace.engine.supervisor.Supervisors;
 import dev.millrace.internal.RequestedStop;
 import dev.millrace.model.Operation;
 import dev.millrace.model.Probe;
+import dev.millrace.testing.Elections;
 import dev.millrace.testing.faults.HeldBatchContractTest.Ending;
 import java.time.Duration;
 import java.util.EnumSet;

@@ -21,7 +21,7 @@ import dev.millrace.config.LogConfig;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.engine.PipelineState;
-import dev.millrace.engine.Supervisor;
+import dev.millrace.engine.supervisor.Supervisor;
 import dev.millrace.internal.log.Remark;
 import dev.millrace.model.MillraceException;
 import dev.millrace.settings.Values;

@@ -4,7 +4,7 @@ import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.ExitCode;
 import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelineState;
-import dev.millrace.engine.Supervisor;
+import dev.millrace.engine.supervisor.Supervisor;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;

@@ -5,7 +5,7 @@ import dev.millrace.checkpoint.CheckpointStore.Stored;
 import dev.millrace.cli.common.PipelineOwners;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.engine.PipelineState;
-import dev.millrace.engine.Supervisor;
+import dev.millrace.engine.supervisor.Supervisor;
 import dev.millrace.ha.SoloLeadership;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;

@@ -12,7 +12,7 @@ import dev.millrace.config.PipelineConfig;
 import dev.millrace.deadletters.DeadLetter;
 import dev.millrace.deadletters.DeadLetterFilter;
 import dev.millrace.deadletters.DeadLetterStore;
-import dev.millrace.deadletters.internal.DeadLetterPages;
+import dev.millrace.deadletters.admin.DeadLetterPages;
 import dev.millrace.progress.Wording;
 import dev.millrace.wiring.Wiring;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.millrace.cli.run;
 
 import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelineState;
-import dev.millrace.engine.Supervisor;
+import dev.millrace.engine.supervisor.Supervisor;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.progress.ProgressDisplay;
 import dev.millrace.progress.ProgressLines;

@@ -5,7 +5,7 @@ import dev.millrace.config.PipelineConfig;
 import dev.millrace.engine.CopyRequest;
 import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelineState;
-import dev.millrace.engine.Supervisor;
+import dev.millrace.engine.supervisor.Supervisor;
 import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;

@@ -2,8 +2,8 @@ package dev.millrace.ha.raft;
 
 import com.mongodb.ServerAddress;
 import dev.millrace.config.ClusterConfig;
-import dev.millrace.ha.Roster;
-import dev.millrace.source.mongo.internal.connection.ConnectionStrings;
+import dev.millrace.ha.roster.Roster;
+import dev.millrace.source.mongo.connection.ConnectionStrings;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;

@@ -1,8 +1,8 @@
 package dev.millrace.ha.raft;
 
-import dev.millrace.ha.Roster;
-import dev.millrace.ha.Roster.Group;
-import dev.millrace.ha.Roster.Instance;
+import dev.millrace.ha.roster.Roster;
+import dev.millrace.ha.roster.Roster.Group;
+import dev.millrace.ha.roster.Roster.Instance;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package dev.millrace.ha.raft;
 
 import dev.millrace.config.ClusterConfig;
-import dev.millrace.ha.Roster.Group;
+import dev.millrace.ha.roster.Roster.Group;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

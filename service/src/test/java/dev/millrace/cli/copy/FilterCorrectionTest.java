@@ -13,7 +13,7 @@ import dev.millrace.cli.run.RunningProgram;
 import dev.millrace.config.ConfigReader;
 import dev.millrace.config.ConfigResult;
 import dev.millrace.engine.CopyView;
-import dev.millrace.engine.Supervisor;
+import dev.millrace.engine.supervisor.Supervisor;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.model.Reason;
 import dev.millrace.testing.GuardsData;

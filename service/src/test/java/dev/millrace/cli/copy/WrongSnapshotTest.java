@@ -10,7 +10,7 @@ import dev.millrace.config.MillraceConfig;
 import dev.millrace.engine.CopyRequest;
 import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelinePlan;
-import dev.millrace.engine.Supervisor;
+import dev.millrace.engine.supervisor.Supervisor;
 import dev.millrace.ha.SoloLeadership;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;

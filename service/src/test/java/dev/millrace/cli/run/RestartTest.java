@@ -8,7 +8,7 @@ import dev.millrace.cli.common.ExitCode;
 import dev.millrace.config.ConfigReader;
 import dev.millrace.config.ConfigResult;
 import dev.millrace.engine.PipelineState;
-import dev.millrace.engine.Supervisor;
+import dev.millrace.engine.supervisor.Supervisor;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.Ports;
 import dev.millrace.testing.NeedsServers;

@@ -13,7 +13,7 @@ import dev.millrace.cli.Ran;
 import dev.millrace.config.ConfigReader;
 import dev.millrace.config.ConfigResult;
 import dev.millrace.engine.CopyView;
-import dev.millrace.engine.Supervisor;
+import dev.millrace.engine.supervisor.Supervisor;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.MongoDeployment;
 import dev.millrace.lab.MongoServers;

@@ -12,7 +12,7 @@ import dev.millrace.config.ConfigReader;
 import dev.millrace.config.ConfigResult;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.engine.PipelineState;
-import dev.millrace.engine.Supervisor;
+import dev.millrace.engine.supervisor.Supervisor;
 import dev.millrace.ha.SoloLeadership;
 import dev.millrace.lab.Ports;
 import dev.millrace.testing.GuardsData;

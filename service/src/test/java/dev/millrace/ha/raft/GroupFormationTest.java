@@ -2,10 +2,10 @@ package dev.millrace.ha.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.ha.Roster;
-import dev.millrace.ha.Roster.Group;
-import dev.millrace.ha.Roster.Instance;
 import dev.millrace.ha.raft.GroupFormation.Next;
+import dev.millrace.ha.roster.Roster;
+import dev.millrace.ha.roster.Roster.Group;
+import dev.millrace.ha.roster.Roster.Instance;
 import dev.millrace.testing.GuardsData;
 import java.time.Duration;
 import java.time.Instant;

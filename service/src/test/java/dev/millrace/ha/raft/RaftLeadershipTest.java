@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.mongodb.client.MongoCollection;
-import dev.millrace.checkpoint.mongo.MongoRosterStore;
 import dev.millrace.config.ClusterConfig;
 import dev.millrace.config.ClusterConfig.Registry;
 import dev.millrace.ha.ClusterView;
 import dev.millrace.ha.ClusterView.Member;
 import dev.millrace.ha.ClusterView.Role;
 import dev.millrace.ha.Leadership.Lead;
+import dev.millrace.ha.roster.MongoRosterStore;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.PemFiles;

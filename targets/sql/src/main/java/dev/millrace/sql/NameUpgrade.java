@@ -2,7 +2,7 @@ package dev.millrace.sql;
 
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
-import dev.millrace.owner.internal.Owners;
+import dev.millrace.owner.Owners;
 import dev.millrace.sql.catalog.NameChange;
 import dev.millrace.sql.catalog.NamePlanner;
 import dev.millrace.sql.database.Database;

@@ -11,7 +11,7 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.model.Term;
-import dev.millrace.owner.internal.Owners;
+import dev.millrace.owner.Owners;
 import dev.millrace.sql.catalog.Catalog;
 import dev.millrace.sql.database.Database;
 import dev.millrace.sql.database.Dialect;

@@ -8,7 +8,7 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Reason;
 import dev.millrace.model.Term;
-import dev.millrace.owner.internal.Owners;
+import dev.millrace.owner.Owners;
 import dev.millrace.sql.catalog.Catalog;
 import dev.millrace.sql.catalog.TableInventory;
 import dev.millrace.sql.database.Database;

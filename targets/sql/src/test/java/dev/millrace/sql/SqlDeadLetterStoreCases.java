@@ -1,11 +1,11 @@
 package dev.millrace.sql;
 
 import dev.millrace.deadletters.DeadLetterStore;
-import dev.millrace.deadletters.DeadLetterStoreCases;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
 import dev.millrace.sql.state.StateTable;
 import dev.millrace.table.TableOptions;
+import dev.millrace.testing.DeadLetterStoreCases;
 
 /** Dead letters in a table. */
 public abstract class SqlDeadLetterStoreCases extends DeadLetterStoreCases {

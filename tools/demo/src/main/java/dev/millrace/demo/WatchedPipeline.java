@@ -2,7 +2,7 @@ package dev.millrace.demo;
 
 import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelineState;
-import dev.millrace.engine.Supervisor;
+import dev.millrace.engine.supervisor.Supervisor;
 import dev.millrace.model.Position;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

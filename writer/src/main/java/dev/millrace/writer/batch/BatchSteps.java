@@ -1,12 +1,11 @@
 package dev.millrace.writer.batch;
 
 import dev.millrace.deadletters.internal.DeadLetterRules;
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.model.Namespace;
-import dev.millrace.owner.internal.TableGuard;
+import dev.millrace.owner.TableGuard;
 import dev.millrace.source.PrivateFields;
 import dev.millrace.table.Row;
 import dev.millrace.table.RowVersion;
@@ -31,7 +30,6 @@ import org.slf4j.LoggerFactory;
  * @param <T> the open transaction
  * @param <E> the exception of the storage
  */
-@Unlisted
 public final class BatchSteps<T, E extends Exception> {
   private static final Logger LOG = LoggerFactory.getLogger(BatchSteps.class);
 

@@ -1,7 +1,6 @@
 package dev.millrace.writer.batch;
 
 import dev.millrace.deadletters.internal.DeadLetterRules;
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Checkpoint;
 
 /**
@@ -11,7 +10,6 @@ import dev.millrace.model.Checkpoint;
  * @param <T> the open transaction
  * @param <E> the exception of the storage
  */
-@Unlisted
 public record Bookkeeping<T, E extends Exception>(
     StoredSuspensions<T, E> suspensions,
     DeadLetterRules<T, E> deadLetters,

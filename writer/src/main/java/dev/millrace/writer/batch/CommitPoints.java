@@ -1,6 +1,5 @@
 package dev.millrace.writer.batch;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.model.CommitPoint;
 import java.util.Objects;
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the open transaction
  * @param <E> the exception of the storage
  */
-@Unlisted
 public abstract class CommitPoints<T, E extends Exception> {
   /** False if the stored point is known to say "inconsistent", so that it needs no update. */
   private boolean mayBeConsistent = true;

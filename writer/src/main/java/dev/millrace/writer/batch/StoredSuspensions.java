@@ -1,6 +1,5 @@
 package dev.millrace.writer.batch;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
@@ -15,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the open transaction
  * @param <E> the exception of the storage
  */
-@Unlisted
 public abstract class StoredSuspensions<T, E extends Exception> extends Suspensions {
   /** Replaces the stored suspension of a collection, or deletes it if the suspension is null. */
   protected abstract void store(

@@ -1,13 +1,12 @@
 package dev.millrace.writer.batch;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Reason;
-import dev.millrace.owner.internal.FilledTable;
-import dev.millrace.owner.internal.OwnerStore;
-import dev.millrace.owner.internal.OwningSink;
-import dev.millrace.owner.internal.TableGuard;
+import dev.millrace.owner.FilledTable;
+import dev.millrace.owner.OwnerStore;
+import dev.millrace.owner.OwningSink;
+import dev.millrace.owner.TableGuard;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.internal.RecoveringSink;
 import dev.millrace.sink.internal.sweep.SweepCheck;
@@ -23,7 +22,6 @@ import java.util.Set;
  * fence}, which takes the pipeline over from a former leader, and passes each batch to {@link
  * BatchSteps}.
  */
-@Unlisted
 public abstract class TableWriter implements Sink, RecoveringSink, SweepingSink, OwningSink {
   private final TableOptions options;
   private volatile SweepCheck sweepCheck = SweepCheck.NONE;

@@ -1,6 +1,5 @@
 package dev.millrace.writer.batch;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.TableStep;
 import dev.millrace.table.internal.rules.DropAction;
@@ -18,7 +17,6 @@ import java.util.Set;
  *
  * @param <E> the exception of the storage
  */
-@Unlisted
 public interface Tables<E extends Exception> {
   /**
    * An operation on tables, together with the updates of dead letters and suspensions that belong

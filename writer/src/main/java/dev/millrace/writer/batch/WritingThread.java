@@ -1,6 +1,5 @@
 package dev.millrace.writer.batch;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.MillraceException;
 import dev.millrace.sink.WrittenBeside;
 import java.util.ArrayList;
@@ -17,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * next batch meanwhile. After {@code close}, every caller that waits for a result gets an error at
  * once, even if the target does not respond. Thread-safe.
  */
-@Unlisted
 public final class WritingThread implements AutoCloseable {
   private final ExecutorService thread;
   private final String target;

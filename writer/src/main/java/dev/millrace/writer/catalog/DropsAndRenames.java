@@ -1,11 +1,10 @@
 package dev.millrace.writer.catalog;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
-import dev.millrace.owner.internal.Owners;
+import dev.millrace.owner.Owners;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.internal.rules.DropAction;
 import dev.millrace.writer.rows.RowWrites;
@@ -32,7 +31,6 @@ import java.util.function.Predicate;
  * <p>Each row stores the version of its last change. The parameter {@code version} is that of the
  * drop or rename.
  */
-@Unlisted
 public final class DropsAndRenames {
   private final StorageCalls calls;
   private final TableOptions options;

@@ -1,12 +1,11 @@
 package dev.millrace.writer.catalog;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
-import dev.millrace.owner.internal.FilledTable;
-import dev.millrace.owner.internal.FilledTable.Author;
-import dev.millrace.owner.internal.FilledTables;
+import dev.millrace.owner.FilledTable;
+import dev.millrace.owner.FilledTable.Author;
+import dev.millrace.owner.FilledTables;
 import dev.millrace.writer.storage.Blame;
 import dev.millrace.writer.storage.StorageCalls;
 import dev.millrace.writer.storage.internal.RemovableStorage;
@@ -22,7 +21,6 @@ import java.util.function.Predicate;
  * Tells the engine which collections already have rows in a {@code TableStorage}, so that a
  * pipeline does not write over another program's data without {@code --overwrite}.
  */
-@Unlisted
 public record ExistingRows(StorageCalls calls, TableEntries entries) implements FilledTables {
 
   @Override

@@ -1,6 +1,5 @@
 package dev.millrace.writer.catalog;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.log.WarnOnce;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
@@ -16,7 +15,6 @@ import java.util.function.Predicate;
 /**
  * Warns if the names of existing tables differ from those that {@code sink.table} would give them.
  */
-@Unlisted
 public final class NameReview {
   /** The setting {@code sink.table}, which may have placeholders such as {@code {collection}}. */
   private final TableName template;

@@ -1,12 +1,10 @@
 package dev.millrace.writer.catalog;
 
-import dev.millrace.internal.Internal;
-import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
-import dev.millrace.owner.internal.Owners;
+import dev.millrace.owner.Owners;
 import dev.millrace.table.TableName;
 import dev.millrace.writer.storage.Blame;
 import dev.millrace.writer.storage.StorageCalls;
@@ -19,7 +17,6 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /** Chooses a table name for each collection, creates the tables, and detects missing tables. */
-@Unlisted
 public final class TableCatalog {
   private final StorageCalls calls;
 
@@ -42,7 +39,6 @@ public final class TableCatalog {
   }
 
   /** Warns if tables that have passed from another pipeline lack the configured names. */
-  @Internal
   public void reviewInherited(Set<Namespace> collections) {
     if (!collections.isEmpty()) {
       review.log(review.warnings(collections::contains));

@@ -1,6 +1,5 @@
 package dev.millrace.writer.catalog;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.TableName;
@@ -21,7 +20,6 @@ import java.util.stream.Collectors;
  * table. All pipelines that write to the same storage share these entries. So before a pipeline
  * creates a table, it reserves the name with a provisional entry, called a <em>claim</em>.
  */
-@Unlisted
 public final class TableEntries {
   /** Reads and writes Millrace's own tables in the target. */
   private final Records records;

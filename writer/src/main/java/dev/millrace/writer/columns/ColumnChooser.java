@@ -1,6 +1,5 @@
 package dev.millrace.writer.columns;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.table.Cell;
@@ -18,7 +17,6 @@ import java.util.function.BiConsumer;
  * Chooses which fields of the documents get columns, and the columns' names and types, for a target
  * that is not a SQL database. It follows the same rules as the SQL targets. Not thread-safe.
  */
-@Unlisted
 public final class ColumnChooser {
   private final ColumnNames names;
   private final ColumnOptions options;

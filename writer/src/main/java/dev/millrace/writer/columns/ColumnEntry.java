@@ -1,6 +1,5 @@
 package dev.millrace.writer.columns;
 
-import dev.millrace.internal.Unlisted;
 import java.util.List;
 import java.util.Optional;
 
@@ -15,6 +14,5 @@ import java.util.Optional;
  *     settings later make another field private, this list shows that the column may still hold
  *     that field's values. An empty {@code Optional} if an older Millrace did not record the paths
  */
-@Unlisted
 public record ColumnEntry(
     FieldColumn column, boolean isMissing, Optional<List<String>> privatePaths) {}

@@ -1,9 +1,6 @@
 package dev.millrace.writer.columns;
 
-import dev.millrace.internal.Unlisted;
-
 /** The names that a target allows for columns. */
-@Unlisted
 public interface ColumnNames {
   /**
    * Returns the name unchanged if the target allows it for a column, or else an allowed substitute.

@@ -1,6 +1,5 @@
 package dev.millrace.writer.columns;
 
-import dev.millrace.internal.Unlisted;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -16,7 +15,6 @@ import java.util.Optional;
  *     TABLE}
  * @param appended the columns that Millrace or a user has added later
  */
-@Unlisted
 public record ColumnOrder(Kind kind, List<String> original, List<String> appended) {
   /**
    * What the rows are: a collection's documents, the elements of an array ({@code CHILD}), or the

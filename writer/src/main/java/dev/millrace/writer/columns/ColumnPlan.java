@@ -1,6 +1,5 @@
 package dev.millrace.writer.columns;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.table.ColumnType;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +18,6 @@ import java.util.Set;
  * @param untyped the fields whose types are still unknown, because all their values were null, and
  *     neither a setting nor the collection's validator gives a type
  */
-@Unlisted
 public record ColumnPlan(
     Map<String, ColumnType> fields,
     Set<String> maps,

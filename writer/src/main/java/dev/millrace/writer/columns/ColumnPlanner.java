@@ -1,6 +1,5 @@
 package dev.millrace.writer.columns;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.json.MalformedBsonException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
@@ -41,7 +40,6 @@ import org.slf4j.LoggerFactory;
  * text, for joins. A table's {@code room()} is how many more columns the setting {@code
  * max_columns} allows.
  */
-@Unlisted
 public final class ColumnPlanner {
   private static final Logger LOG = LoggerFactory.getLogger(ColumnPlanner.class);
 

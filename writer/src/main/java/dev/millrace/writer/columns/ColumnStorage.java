@@ -1,11 +1,9 @@
 package dev.millrace.writer.columns;
 
-import dev.millrace.internal.Unlisted;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Converts values to what a target stores in its columns. */
-@Unlisted
 public interface ColumnStorage {
   /**
    * Converts a value to the form in which the target stores it in this column. Returns null if the

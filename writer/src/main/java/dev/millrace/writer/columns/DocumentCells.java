@@ -1,6 +1,5 @@
 package dev.millrace.writer.columns;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.json.JsonMode;
 import dev.millrace.json.MalformedBsonException;
 import dev.millrace.model.Namespace;
@@ -36,7 +35,6 @@ import org.jspecify.annotations.Nullable;
  * Reads the values of fields from the JSON that a row stores in its column {@code document}. These
  * values fill the columns that were added after the row was written. Not thread-safe.
  */
-@Unlisted
 public final class DocumentCells {
   private static final Set<String> NOT_FINITE = Set.of("NaN", "Infinity", "-Infinity");
 

@@ -1,6 +1,5 @@
 package dev.millrace.writer.columns;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.table.ColumnType;
 import dev.millrace.writer.columns.internal.types.UserType;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  *     settings. Millrace has chosen the type of any other column
  * @param userType if present, it decides how values are written and read, in place of {@code type}
  */
-@Unlisted
 public record FieldColumn(
     String field,
     String name,

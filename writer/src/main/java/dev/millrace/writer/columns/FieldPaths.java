@@ -1,6 +1,5 @@
 package dev.millrace.writer.columns;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.source.PrivateFields;
 import dev.millrace.table.FieldRules;
 import java.util.ArrayList;
@@ -13,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * Compares and splits field paths in the notation of {@link FieldRules}: dots separate the names,
  * as in {@code address.city}, and a backslash escapes a dot or a backslash inside a name.
  */
-@Unlisted
 public final class FieldPaths {
   private static final Pattern DOT = Pattern.compile("\\.");
   private static final Pattern INDEX = Pattern.compile("\\d+");

@@ -1,6 +1,5 @@
 package dev.millrace.writer.columns;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.model.MissingField;
 import dev.millrace.model.MissingField.Cause;
@@ -32,7 +31,6 @@ import org.jspecify.annotations.Nullable;
  * Counts the <em>missing values</em>: those that do not fit their columns. Such a column stays
  * null, and the row lists the field in its column {@code _mismatches}.
  */
-@Unlisted
 public final class FieldValues {
   private static final int NO_COLUMN = -1;
 

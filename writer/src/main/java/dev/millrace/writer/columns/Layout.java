@@ -1,6 +1,5 @@
 package dev.millrace.writer.columns;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.table.DocumentJson;
 import dev.millrace.table.TableOptions;
 import java.util.Locale;
@@ -11,7 +10,6 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain FieldColumn field columns}. The names of the constants are stored in the target's
  * table {@code millrace_state}.
  */
-@Unlisted
 public enum Layout {
   /** The tables have no field columns, and {@code document} holds Extended JSON. */
   DOCUMENTS,

@@ -1,13 +1,11 @@
 package dev.millrace.writer.columns;
 
-import dev.millrace.internal.Unlisted;
 import java.util.regex.Pattern;
 
 /**
  * Recognizes field names that are really data, such as ids or dates. An object with such names is
  * used as a map, and has no fixed set of fields.
  */
-@Unlisted
 public final class MapKeys {
   /** A number, a date, an ObjectId, a UUID or an e-mail address. */
   private static final Pattern VALUE_AS_KEY =

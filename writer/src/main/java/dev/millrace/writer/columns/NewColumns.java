@@ -1,6 +1,5 @@
 package dev.millrace.writer.columns;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.FieldRules;
 import dev.millrace.table.RowKey;
@@ -15,7 +14,6 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** Gives new columns their names, and the types that the settings ask for. */
-@Unlisted
 public final class NewColumns {
   /**
    * The maximum length of a column name. SQLite has no such limit of its own, but it limits the

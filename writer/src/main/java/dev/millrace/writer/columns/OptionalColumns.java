@@ -1,7 +1,5 @@
 package dev.millrace.writer.columns;
 
-import dev.millrace.internal.Unlisted;
-
 /**
  * Describes how Millrace's own columns vary between tables: which optional columns a table has, and
  * how {@code id} and {@code document}, which every table has, are defined.
@@ -13,7 +11,6 @@ import dev.millrace.internal.Unlisted;
  * @param hasUniqueId whether {@code id} alone is a unique key, as {@code ON CONFLICT (id)}
  *     requires. False for a table that is partitioned by a column other than {@code id}
  */
-@Unlisted
 public record OptionalColumns(
     boolean versioned, boolean hasDeletedAt, String documentType, boolean hasUniqueId) {
   public OptionalColumns(boolean versioned, boolean hasDeletedAt, String documentType) {

@@ -1,6 +1,5 @@
 package dev.millrace.writer.columns;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.table.Cell;
 import dev.millrace.table.Row;
 import java.util.ArrayList;
@@ -8,7 +7,6 @@ import java.util.Collection;
 import java.util.List;
 
 /** Extracts the values of fields from rows. */
-@Unlisted
 public final class RowCells {
   private RowCells() {}
 

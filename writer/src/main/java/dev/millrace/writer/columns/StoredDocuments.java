@@ -1,6 +1,5 @@
 package dev.millrace.writer.columns;
 
-import dev.millrace.internal.Unlisted;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.regex.Matcher;
@@ -28,7 +27,6 @@ import org.bson.types.ObjectId;
  * Parses the JSON in a table's column {@code document} back to BSON. The column holds either
  * Extended JSON, or {@linkplain dev.millrace.json.PlainJson plain JSON}.
  */
-@Unlisted
 public final class StoredDocuments {
   private static final String JSON_STRING = "\"(?:[^\"\\\\]|\\\\.)*+\"";
 

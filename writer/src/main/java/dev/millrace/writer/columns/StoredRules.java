@@ -1,6 +1,5 @@
 package dev.millrace.writer.columns;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.FieldRules;
 import java.util.List;
@@ -18,7 +17,6 @@ import org.bson.BsonValue;
  * Converts the settings that decide which fields have which columns to a BSON document, and back. A
  * target stores that document as JSON, so that the next start can detect changed settings.
  */
-@Unlisted
 public final class StoredRules {
   private StoredRules() {}
 

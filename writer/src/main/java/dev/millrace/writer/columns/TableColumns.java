@@ -1,6 +1,5 @@
 package dev.millrace.writer.columns;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.Cell;
 import dev.millrace.table.FieldRules;
@@ -25,7 +24,6 @@ import java.util.stream.Stream;
  * on. It counts as <em>late</em> until it is both added and filled for the rows that were written
  * meanwhile.
  */
-@Unlisted
 public final class TableColumns {
   private final Namespace namespace;
   private final String name;

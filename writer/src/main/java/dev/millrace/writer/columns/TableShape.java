@@ -1,6 +1,5 @@
 package dev.millrace.writer.columns;
 
-import dev.millrace.internal.Unlisted;
 import java.util.List;
 import java.util.Optional;
 
@@ -18,7 +17,6 @@ import java.util.Optional;
  * @param storesRest whether the column {@code document} may hold only the rest of a document,
  *     without the values that are in the field columns
  */
-@Unlisted
 public record TableShape(
     String name,
     OptionalColumns columns,

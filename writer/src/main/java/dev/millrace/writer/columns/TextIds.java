@@ -1,7 +1,5 @@
 package dev.millrace.writer.columns;
 
-import dev.millrace.internal.Internal;
-import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.source.internal.views.NumberedId;
 import dev.millrace.table.Cell;
@@ -24,7 +22,6 @@ import org.bson.BsonString;
  * <em>plain value</em>, without quotes or JSON. A join of that column with {@code id} therefore
  * misses such rows.
  */
-@Unlisted
 public final class TextIds {
   /** The plan that adds only the column with the {@code _id} as text. */
   public static final ColumnPlan COLUMN =
@@ -89,7 +86,6 @@ public final class TextIds {
     return warning("JOIN", table).message().toString();
   }
 
-  @Internal
   public static Warning warning(String code, TableColumns table) {
     return Warning.of(
             code,

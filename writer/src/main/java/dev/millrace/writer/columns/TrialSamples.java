@@ -1,6 +1,5 @@
 package dev.millrace.writer.columns;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
@@ -17,7 +16,6 @@ import java.util.Set;
  * with trial writes. Those writes take locks that block a running pipeline. The samples are read in
  * advance, so that the command does not wait for MongoDB while it holds the locks.
  */
-@Unlisted
 public final class TrialSamples implements DeclaredTypes {
   private static final long MAX_BYTES = 32L << 20;
 

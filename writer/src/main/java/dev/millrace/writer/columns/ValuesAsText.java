@@ -1,6 +1,5 @@
 package dev.millrace.writer.columns;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.table.Cell;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.FieldRules;
@@ -11,7 +10,6 @@ import java.util.List;
  * Finds the numbers, dates and booleans that are stored in text columns. Queries compare such
  * values as text, which can give wrong answers: {@code "10"} sorts before {@code "9"}.
  */
-@Unlisted
 public final class ValuesAsText {
   private ValuesAsText() {}
 

@@ -2,8 +2,8 @@ package dev.millrace.writer.internal;
 
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
-import dev.millrace.owner.internal.OwnerStore;
-import dev.millrace.owner.internal.Writer;
+import dev.millrace.owner.OwnerStore;
+import dev.millrace.owner.Writer;
 import dev.millrace.writer.batch.WritingThread;
 import java.util.List;
 import java.util.Optional;

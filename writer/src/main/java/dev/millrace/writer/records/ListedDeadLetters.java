@@ -4,7 +4,6 @@ import dev.millrace.deadletters.DeadLetter;
 import dev.millrace.deadletters.DeadLetterFilter;
 import dev.millrace.deadletters.DeadLetterId;
 import dev.millrace.deadletters.DeadLetterStore;
-import dev.millrace.internal.Unlisted;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +15,6 @@ import java.util.stream.Stream;
  *
  * <p>A dead letter's <em>address</em> is the document's collection and id.
  */
-@Unlisted
 public abstract class ListedDeadLetters implements DeadLetterStore {
   private static final Comparator<DeadLetterId> BY_ADDRESS =
       Comparator.comparing(DeadLetterId::namespace).thenComparing(DeadLetterId::id);

@@ -5,8 +5,6 @@ import static dev.millrace.writer.records.RecordTable.collectionOf;
 import static dev.millrace.writer.records.RecordTable.key;
 import static dev.millrace.writer.records.RecordTable.text;
 
-import dev.millrace.internal.Internal;
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.model.Format;
@@ -43,7 +41,6 @@ import org.jspecify.annotations.Nullable;
  * version is the term of the leader that wrote the row. A storage never replaces a row with one of
  * a lower version, so a former leader cannot overwrite what a newer leader has written.
  */
-@Unlisted
 public final class RowRecords implements Records, RemovableRecords {
   private final StorageCalls calls;
   private final String pipeline;
@@ -128,26 +125,22 @@ public final class RowRecords implements Records, RemovableRecords {
             .append("place", new BsonString(dataId)));
   }
 
-  @Internal
   @Override
   public Optional<Term> storedTerm() {
     return readState().map(RowRecords::termOf);
   }
 
-  @Internal
   @Override
   public void renewDataId() {
     writeState(term, UUID.randomUUID().toString());
     requireTerm(term);
   }
 
-  @Internal
   @Override
   public boolean hasCommitPoint() {
     return commitPoints.find(key(pipeline)).isPresent();
   }
 
-  @Internal
   @Override
   public void deleteCommitPoint() {
     if (hasCommitPoint()) {

@@ -4,7 +4,6 @@ import dev.millrace.deadletters.DeadLetter;
 import dev.millrace.deadletters.DeadLetterFilter;
 import dev.millrace.deadletters.DeadLetterId;
 import dev.millrace.deadletters.internal.DeadLetterRules;
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Namespace;
 import dev.millrace.writer.storage.Records;
 import java.util.Collection;
@@ -26,7 +25,6 @@ import java.util.stream.Collectors;
  * <p>This class caches the document key and the version of every dead letter, so it needs no
  * request to find out whether a document has one.
  */
-@Unlisted
 public final class DeadLetters extends DeadLetterRules<Records, RuntimeException> {
   private static final int PAGE_SIZE = 10_000;
 

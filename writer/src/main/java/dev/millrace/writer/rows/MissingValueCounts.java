@@ -1,6 +1,5 @@
 package dev.millrace.writer.rows;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.MissingValues;
@@ -13,7 +12,6 @@ import java.util.concurrent.atomic.AtomicLong;
  * Counts missing values: values of written documents that queries will not find, for example
  * because they do not fit their column's type. Thread-safe.
  */
-@Unlisted
 public final class MissingValueCounts {
   /** The current counts. Writing a row again replaces that row's share of them. */
   private final MissingValues byField = new MissingValues();

@@ -3,7 +3,6 @@ package dev.millrace.writer.rows;
 import dev.millrace.deadletters.DeadLetter;
 import dev.millrace.deadletters.DeadLetterId;
 import dev.millrace.deadletters.MisfitPolicy;
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.MissingField;
@@ -31,7 +30,6 @@ import java.util.Set;
  *
  * <p>Each row and each dead letter has the version of its change.
  */
-@Unlisted
 public final class RowWrites {
   private final StorageCalls calls;
 

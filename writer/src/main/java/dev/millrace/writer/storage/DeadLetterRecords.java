@@ -3,7 +3,6 @@ package dev.millrace.writer.storage;
 import dev.millrace.deadletters.DeadLetter;
 import dev.millrace.deadletters.DeadLetterId;
 import dev.millrace.deadletters.DeadLetterStore;
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Namespace;
 import java.util.Collection;
 import java.util.Map;
@@ -17,7 +16,6 @@ import java.util.Map;
  * <p>An implementation of {@link #page} must also accept limits above {@link #PAGE}. Millrace loads
  * all dead letters in larger pages, and regards a page that is not full as the last one.
  */
-@Unlisted
 public interface DeadLetterRecords extends DeadLetterStore {
   /** Maps each of these document keys to the version of its dead letter, if it has one. */
   Map<String, String> versions(Namespace collection, Collection<String> keys);

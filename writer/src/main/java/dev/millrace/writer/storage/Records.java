@@ -1,6 +1,5 @@
 package dev.millrace.writer.storage;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
@@ -18,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An instance with an older term gets a {@code Fenced} failure, and must stop writing.
  */
-@Unlisted
 public interface Records {
   /**
    * Returns the random id that the first {@link #takeOver} has stored; empty before that. Millrace

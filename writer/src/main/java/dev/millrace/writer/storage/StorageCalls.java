@@ -1,6 +1,5 @@
 package dev.millrace.writer.storage;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
@@ -28,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  * Calls a {@link TableStorage}, and lets the pipeline's {@link Escalation} decide after an error
  * whether to repeat the call, to reconnect, or to treat one table or document as the cause.
  */
-@Unlisted
 public final class StorageCalls {
   private static final int PAGE_SIZE = 1_000;
 

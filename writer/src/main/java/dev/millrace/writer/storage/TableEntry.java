@@ -1,6 +1,5 @@
 package dev.millrace.writer.storage;
 
-import dev.millrace.internal.Unlisted;
 import dev.millrace.table.RowKey;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -19,7 +18,6 @@ import java.util.Locale;
  * @param owner the pipeline that last wrote the entry. Empty if the name is only reserved, or if an
  *     older release of Millrace wrote the entry
  */
-@Unlisted
 public record TableEntry(String table, String renameVersion, String pending, String owner) {
   private static final String CLAIM = "claim";
   private static final String DROP = "drop";

@@ -1,7 +1,7 @@
 package dev.millrace.writer.internal;
 
 import dev.millrace.model.Failure;
-import dev.millrace.owner.internal.OwnerStore;
+import dev.millrace.owner.OwnerStore;
 import dev.millrace.testing.Forwarding;
 import dev.millrace.writer.batch.WritingThread;
 import java.util.concurrent.Executors;

@@ -1,6 +1,5 @@
 package dev.millrace.checkpoint.internal.scope;
 
-import dev.millrace.internal.PrivateFingerprints;
 import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
 import java.net.URLDecoder;

@@ -2,7 +2,6 @@ package dev.millrace.checkpoint.internal.scope;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.millrace.internal.PrivateFingerprints;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
 import java.net.URLDecoder;

@@ -1,5 +1,4 @@
 /**
- * Finds misspelt field names in the configuration. Each setting describes its paths as {@code
- * NamedField}s, and {@code UnknownFields} compares them with samples of the source.
+ * How a setting tells the source which paths it names, so that the source can find misspelt ones.
  */
 package dev.millrace.source.internal.fields;

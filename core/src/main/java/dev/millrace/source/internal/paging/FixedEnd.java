@@ -1,7 +1,7 @@
 package dev.millrace.source.internal.paging;
 
 import dev.millrace.model.ClusterTime;
-import dev.millrace.model.internal.CollectionEnd;
+import dev.millrace.source.CollectionEnd;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Chunk;
 import dev.millrace.source.CopySource.Outcome;

@@ -2,10 +2,9 @@ package dev.millrace.checkpoint.internal.scope;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.internal.PrivateFingerprints;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.PrivateFields;
-import dev.millrace.source.mongo.internal.privacy.RuleHashes;
+import dev.millrace.source.mongo.privacy.RuleHashes;
 import java.util.Random;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;

@@ -1,6 +1,6 @@
 package dev.millrace.targets.crate;
 
-import dev.millrace.engine.CopyPlan.Snapshot;
+import dev.millrace.source.CopyPlan.Snapshot;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -3,7 +3,7 @@ package dev.millrace.targets.crate;
 import dev.millrace.config.CollectionAddress;
 import dev.millrace.config.ConfigResult;
 import dev.millrace.config.PipelineCommand;
-import dev.millrace.engine.CopyPlan.Snapshot;
+import dev.millrace.source.CopyPlan.Snapshot;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;

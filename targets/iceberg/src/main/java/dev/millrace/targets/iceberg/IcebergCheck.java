@@ -9,7 +9,7 @@ import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Nearest;
-import dev.millrace.owner.internal.OwnerMessages;
+import dev.millrace.owner.OwnerMessages;
 import dev.millrace.table.UnexpectedNames;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.iceberg.catalog.Lake;

@@ -8,7 +8,7 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
-import dev.millrace.owner.internal.SeizingSink;
+import dev.millrace.owner.SeizingSink;
 import dev.millrace.sink.BufferingSink;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.WrittenBeside;

@@ -9,7 +9,7 @@ import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.settings.Secret;
-import dev.millrace.source.mongo.internal.connection.ServerFacts;
+import dev.millrace.source.mongo.connection.ServerFacts;
 import dev.millrace.targets.Cutover;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.mongodb.client.Deployments;

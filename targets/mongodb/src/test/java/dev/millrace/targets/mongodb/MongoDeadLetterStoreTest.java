@@ -1,9 +1,9 @@
 package dev.millrace.targets.mongodb;
 
 import dev.millrace.deadletters.DeadLetterStore;
-import dev.millrace.deadletters.DeadLetterStoreCases;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
+import dev.millrace.testing.DeadLetterStoreCases;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import org.bson.BsonDocument;

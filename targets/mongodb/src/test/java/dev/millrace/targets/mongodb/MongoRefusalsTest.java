@@ -11,7 +11,7 @@ import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
-import dev.millrace.source.mongo.internal.connection.ServerFacts;
+import dev.millrace.source.mongo.connection.ServerFacts;
 import dev.millrace.targets.Trial;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.SystemTest;

@@ -1,10 +1,10 @@
 package dev.millrace.targets.opensearch;
 
 import dev.millrace.deadletters.DeadLetterStore;
-import dev.millrace.deadletters.DeadLetterStoreCases;
 import dev.millrace.lab.SearchServer.Product;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
+import dev.millrace.testing.DeadLetterStoreCases;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Repetition;
 import org.junit.jupiter.api.AutoClose;

@@ -3,7 +3,7 @@ package dev.millrace.sql.batch;
 import dev.millrace.internal.time.RecentTimes;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
-import dev.millrace.owner.internal.TableGuard;
+import dev.millrace.owner.TableGuard;
 import dev.millrace.sink.internal.sweep.SweepCheck;
 import dev.millrace.sql.catalog.Catalog;
 import dev.millrace.sql.catalog.DropsAndRenames;

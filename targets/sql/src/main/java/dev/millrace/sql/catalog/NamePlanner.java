@@ -3,7 +3,7 @@ package dev.millrace.sql.catalog;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
-import dev.millrace.owner.internal.Owners;
+import dev.millrace.owner.Owners;
 import dev.millrace.source.PrivateFields;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.database.StatementQueue;

@@ -5,7 +5,7 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
-import dev.millrace.owner.internal.Owners;
+import dev.millrace.owner.Owners;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.database.ExclusiveStatements;
 import dev.millrace.sql.database.StatementQueue;

@@ -1,8 +1,8 @@
 package dev.millrace.sql.catalog;
 
 import dev.millrace.model.Namespace;
-import dev.millrace.owner.internal.FilledTable;
-import dev.millrace.owner.internal.FilledTable.Author;
+import dev.millrace.owner.FilledTable;
+import dev.millrace.owner.FilledTable.Author;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.database.StatementQueue;
 import dev.millrace.sql.state.TableNames;
@@ -103,7 +103,7 @@ public final class TableInventory {
         .isPresent();
   }
 
-  /** Implements {@link dev.millrace.owner.internal.FilledTables#filledTables}. */
+  /** Implements {@link dev.millrace.owner.FilledTables#filledTables}. */
   public Map<Namespace, FilledTable> filledTables(
       Set<Namespace> collections, boolean includesRecorded) throws SQLException {
     boolean hasRecords = names.exists();

@@ -1,10 +1,10 @@
 package dev.millrace.sql.state;
 
 import dev.millrace.model.Namespace;
-import dev.millrace.owner.internal.Claim;
-import dev.millrace.owner.internal.OwnerMessages;
-import dev.millrace.owner.internal.OwnerStore;
-import dev.millrace.owner.internal.Writer;
+import dev.millrace.owner.Claim;
+import dev.millrace.owner.OwnerMessages;
+import dev.millrace.owner.OwnerStore;
+import dev.millrace.owner.Writer;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.database.StatementQueue;

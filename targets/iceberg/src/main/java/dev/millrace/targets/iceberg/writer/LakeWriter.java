@@ -9,7 +9,7 @@ import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Reason;
 import dev.millrace.model.Term;
-import dev.millrace.owner.internal.TableGuard;
+import dev.millrace.owner.TableGuard;
 import dev.millrace.sink.internal.Suspensions;
 import dev.millrace.sink.internal.sweep.SweepCheck;
 import dev.millrace.source.PrivateFields;

@@ -10,7 +10,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.plugins.Plugins;
 import dev.millrace.sink.internal.Diagnosis;
 import dev.millrace.targets.kafka.settings.KafkaSettings;
-import dev.millrace.tls.internal.TlsProblem;
+import dev.millrace.tls.TlsProblem;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;

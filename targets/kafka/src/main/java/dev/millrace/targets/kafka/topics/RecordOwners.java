@@ -4,7 +4,7 @@ import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
-import dev.millrace.owner.internal.EarlierPipeline;
+import dev.millrace.owner.EarlierPipeline;
 import dev.millrace.targets.kafka.records.HeaderMaker;
 import dev.millrace.targets.kafka.settings.KafkaSettings;
 import java.util.Collection;

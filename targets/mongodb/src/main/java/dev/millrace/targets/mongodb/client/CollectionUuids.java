@@ -2,7 +2,7 @@ package dev.millrace.targets.mongodb.client;
 
 import com.mongodb.client.model.Filters;
 import dev.millrace.model.Namespace;
-import dev.millrace.source.mongo.internal.connection.MongoRefusals;
+import dev.millrace.source.mongo.connection.MongoRefusals;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -5,7 +5,7 @@ import com.mongodb.MongoException;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.internal.Diagnosis;
-import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import dev.millrace.source.mongo.connection.MongoFailures;
 import java.util.Set;
 import java.util.stream.Stream;
 

@@ -8,7 +8,7 @@ import com.mongodb.client.model.ReplaceOptions;
 import com.mongodb.client.model.WriteModel;
 import dev.millrace.model.Namespace;
 import dev.millrace.settings.Secret;
-import dev.millrace.source.mongo.internal.connection.MongoClients;
+import dev.millrace.source.mongo.connection.MongoClients;
 import dev.millrace.table.Proof;
 import dev.millrace.table.Proofs;
 import dev.millrace.targets.mongodb.client.MongoSettings;

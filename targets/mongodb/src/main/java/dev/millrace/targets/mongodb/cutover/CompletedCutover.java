@@ -2,7 +2,7 @@ package dev.millrace.targets.mongodb.cutover;
 
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
-import dev.millrace.source.mongo.internal.connection.MongoRefusals;
+import dev.millrace.source.mongo.connection.MongoRefusals;
 import dev.millrace.targets.Cutover;
 import dev.millrace.targets.mongodb.client.MongoSettings;
 import dev.millrace.targets.mongodb.client.TargetClient;

@@ -2,9 +2,9 @@ package dev.millrace.targets.mongodb.cutover;
 
 import com.mongodb.MongoCommandException;
 import dev.millrace.model.Namespace;
-import dev.millrace.source.mongo.Scope;
-import dev.millrace.source.mongo.internal.connection.MongoFailures;
-import dev.millrace.source.mongo.internal.connection.MongoRefusals;
+import dev.millrace.source.mongo.connection.MongoFailures;
+import dev.millrace.source.mongo.connection.MongoRefusals;
+import dev.millrace.source.mongo.options.Scope;
 import dev.millrace.targets.mongodb.definitions.Definition;
 import dev.millrace.targets.mongodb.definitions.SourceDefinitions;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.millrace.targets.mongodb.cutover;
 
 import dev.millrace.model.Namespace;
-import dev.millrace.source.mongo.internal.connection.MongoRefusals;
+import dev.millrace.source.mongo.connection.MongoRefusals;
 import dev.millrace.targets.Cutover.Estimate;
 import dev.millrace.targets.mongodb.definitions.Catalog;
 import dev.millrace.targets.mongodb.definitions.Catalog.Size;

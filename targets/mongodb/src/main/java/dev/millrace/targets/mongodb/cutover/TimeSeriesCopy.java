@@ -7,7 +7,7 @@ import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Sorts;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.Subset;
-import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import dev.millrace.source.mongo.connection.MongoFailures;
 import dev.millrace.targets.Cutover;
 import dev.millrace.targets.mongodb.client.DroppedCollections;
 import dev.millrace.targets.mongodb.client.TargetClient;

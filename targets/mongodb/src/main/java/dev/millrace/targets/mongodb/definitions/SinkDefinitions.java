@@ -1,7 +1,7 @@
 package dev.millrace.targets.mongodb.definitions;
 
 import dev.millrace.model.Namespace;
-import dev.millrace.source.mongo.internal.connection.MongoClients;
+import dev.millrace.source.mongo.connection.MongoClients;
 import dev.millrace.targets.mongodb.client.MongoSettings;
 import dev.millrace.targets.mongodb.client.TargetClient;
 import java.util.List;

@@ -4,7 +4,7 @@ import com.mongodb.MongoException;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
 import dev.millrace.model.Namespace;
-import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import dev.millrace.source.mongo.connection.MongoFailures;
 import dev.millrace.targets.mongodb.client.DocumentRules;
 import dev.millrace.targets.mongodb.client.MongoSettings;
 import dev.millrace.targets.mongodb.client.TargetNames;

@@ -1,7 +1,7 @@
 package dev.millrace.targets.mongodb.state;
 
 import dev.millrace.model.Namespace;
-import dev.millrace.owner.internal.EarlierPipeline;
+import dev.millrace.owner.EarlierPipeline;
 import dev.millrace.targets.mongodb.client.CollectionUuids;
 import dev.millrace.targets.mongodb.client.MongoSettings;
 import dev.millrace.targets.mongodb.client.TargetClient;

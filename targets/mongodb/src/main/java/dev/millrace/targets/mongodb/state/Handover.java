@@ -2,9 +2,9 @@ package dev.millrace.targets.mongodb.state;
 
 import com.mongodb.client.ClientSession;
 import dev.millrace.model.Namespace;
-import dev.millrace.owner.internal.Claim;
-import dev.millrace.owner.internal.OwnerMessages;
-import dev.millrace.owner.internal.OwnerStore;
+import dev.millrace.owner.Claim;
+import dev.millrace.owner.OwnerMessages;
+import dev.millrace.owner.OwnerStore;
 import dev.millrace.targets.mongodb.client.CollectionUuids;
 import dev.millrace.targets.mongodb.client.MongoSettings;
 import dev.millrace.targets.mongodb.client.TargetClient;

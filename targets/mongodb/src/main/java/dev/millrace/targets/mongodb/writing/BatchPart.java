@@ -4,7 +4,7 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
-import dev.millrace.owner.internal.TableGuard;
+import dev.millrace.owner.TableGuard;
 import dev.millrace.table.Row;
 import dev.millrace.table.TableStep;
 import dev.millrace.targets.mongodb.client.DocumentEdit;

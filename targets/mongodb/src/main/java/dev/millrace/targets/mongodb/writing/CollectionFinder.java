@@ -4,7 +4,7 @@ import com.mongodb.MongoException;
 import com.mongodb.client.model.Filters;
 import dev.millrace.internal.log.LogContext;
 import dev.millrace.model.Namespace;
-import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import dev.millrace.source.mongo.connection.MongoFailures;
 import dev.millrace.targets.mongodb.client.TargetClient;
 import dev.millrace.targets.mongodb.client.TargetCollection;
 import java.util.Collection;

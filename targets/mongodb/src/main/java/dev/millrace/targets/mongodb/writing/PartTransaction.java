@@ -8,7 +8,7 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Reason;
-import dev.millrace.owner.internal.TableGuard;
+import dev.millrace.owner.TableGuard;
 import dev.millrace.sink.internal.Escalation.Attempts;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableStep;

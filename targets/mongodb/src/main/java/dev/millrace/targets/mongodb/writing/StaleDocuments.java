@@ -6,7 +6,7 @@ import com.mongodb.client.FindIterable;
 import com.mongodb.client.MongoCursor;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.ExactBson;
-import dev.millrace.source.mongo.internal.connection.MongoRefusals;
+import dev.millrace.source.mongo.connection.MongoRefusals;
 import dev.millrace.targets.mongodb.client.TargetClient;
 import dev.millrace.targets.mongodb.client.TargetCollection;
 import dev.millrace.targets.mongodb.state.StateDocument;

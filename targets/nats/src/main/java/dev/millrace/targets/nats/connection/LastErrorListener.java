@@ -1,7 +1,7 @@
 package dev.millrace.targets.nats.connection;
 
 import dev.millrace.settings.Passwords;
-import dev.millrace.tls.internal.TlsProblem;
+import dev.millrace.tls.TlsProblem;
 import io.nats.client.Connection;
 import io.nats.client.ErrorListener;
 import org.jspecify.annotations.Nullable;

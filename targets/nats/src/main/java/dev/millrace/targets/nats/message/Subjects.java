@@ -1,7 +1,6 @@
 package dev.millrace.targets.nats.message;
 
 import dev.millrace.json.CanonicalKey;
-import dev.millrace.json.SubjectToken;
 import dev.millrace.model.Change;
 import dev.millrace.model.Event;
 import dev.millrace.model.Namespace;

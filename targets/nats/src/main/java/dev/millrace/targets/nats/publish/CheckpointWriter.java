@@ -2,7 +2,7 @@ package dev.millrace.targets.nats.publish;
 
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
-import dev.millrace.owner.internal.PipelineIdentity;
+import dev.millrace.owner.PipelineIdentity;
 import dev.millrace.targets.nats.message.MessageIds;
 import dev.millrace.targets.nats.message.OutgoingMessage;
 import dev.millrace.targets.nats.message.Subjects;

@@ -1,9 +1,9 @@
 package dev.millrace.targets.nats.stream;
 
-import dev.millrace.json.SubjectToken;
 import dev.millrace.model.NamePattern;
 import dev.millrace.model.Operation;
 import dev.millrace.targets.nats.message.MessageKinds;
+import dev.millrace.targets.nats.message.SubjectToken;
 import dev.millrace.targets.nats.message.Subjects;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

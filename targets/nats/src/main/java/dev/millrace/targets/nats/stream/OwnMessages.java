@@ -3,7 +3,7 @@ package dev.millrace.targets.nats.stream;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
-import dev.millrace.owner.internal.PipelineIdentity;
+import dev.millrace.owner.PipelineIdentity;
 import dev.millrace.targets.nats.message.LastMessage;
 import dev.millrace.targets.nats.message.StoredMessage;
 import java.util.Optional;

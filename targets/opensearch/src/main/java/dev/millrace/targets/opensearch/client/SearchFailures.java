@@ -3,7 +3,7 @@ package dev.millrace.targets.opensearch.client;
 import dev.millrace.internal.net.ConnectionProblem;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
-import dev.millrace.tls.internal.TlsProblem;
+import dev.millrace.tls.TlsProblem;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpTimeoutException;

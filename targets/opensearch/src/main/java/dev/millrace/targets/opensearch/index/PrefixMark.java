@@ -1,7 +1,7 @@
 package dev.millrace.targets.opensearch.index;
 
 import dev.millrace.model.Failure;
-import dev.millrace.owner.internal.OwnerMessages;
+import dev.millrace.owner.OwnerMessages;
 import dev.millrace.table.RowKey;
 import dev.millrace.writer.storage.Blame;
 import java.util.Optional;

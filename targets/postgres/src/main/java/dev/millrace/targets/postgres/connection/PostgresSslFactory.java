@@ -1,10 +1,10 @@
 package dev.millrace.targets.postgres.connection;
 
 import dev.millrace.settings.Secret;
-import dev.millrace.tls.internal.Identity;
-import dev.millrace.tls.internal.TlsContexts;
-import dev.millrace.tls.internal.TlsFileException;
-import dev.millrace.tls.internal.Trust;
+import dev.millrace.tls.Identity;
+import dev.millrace.tls.TlsContexts;
+import dev.millrace.tls.TlsFileException;
+import dev.millrace.tls.Trust;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,0 +1,135 @@
+package dev.millrace.engine.pipeline;
+
+import dev.millrace.model.Change;
+import dev.millrace.model.Checkpoint;
+import dev.millrace.sink.Delivery;
+import dev.millrace.sink.Parcel;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+/** Measures how long the calls of a sink and a checkpoint store have been waiting. Thread-safe. */
+final class TargetWaits {
+  private final LongSupplier nanoClock;
+  private final Set<Wait> open = ConcurrentHashMap.newKeySet();
+
+  private final class Wait {
+    final long sinceNanos = nanoClock.getAsLong();
+  }
+
+  /** A call that may wait for the target. */
+  @FunctionalInterface
+  interface Call<T, E extends Exception> {
+    T run() throws E;
+  }
+
+  TargetWaits(LongSupplier nanoClock) {
+    this.nanoClock = nanoClock;
+  }
+
+  /** The age of the oldest call that has not returned; zero if there is none. */
+  Duration longest() {
+    long now = nanoClock.getAsLong();
+    return Duration.ofNanos(open.stream().mapToLong(it -> now - it.sinceNanos).max().orElse(0));
+  }
+
+  <T, E extends Exception> T during(Call<T, E> call) throws E {
+    Wait wait = new Wait();
+    open.add(wait);
+    try {
+      return call.run();
+    } finally {
+      open.remove(wait);
+    }
+  }
+
+  /**
+   * Measures every method of an interface. It uses a proxy, so that methods that are added later
+   * are measured too. The result has all public interfaces of {@code inner}, because the engine
+   * finds the abilities of a sink with {@code instanceof}.
+   */
+  <T> T measuring(Class<T> type, T inner) {
+    Class<?>[] interfaces =
+        supertypes(inner.getClass())
+            .filter(
+                it -> it.isInterface() && !it.isSealed() && Modifier.isPublic(it.getModifiers()))
+            .distinct()
+            .toArray(Class<?>[]::new);
+    return type.cast(
+        Proxy.newProxyInstance(
+            inner.getClass().getClassLoader(),
+            interfaces,
+            (proxy, method, arguments) -> {
+              try {
+                Object result = during(() -> method.invoke(inner, arguments));
+                return result instanceof Parcel batch ? new MeasuredBatch(batch) : result;
+              } catch (InvocationTargetException e) {
+                throw e.getTargetException();
+              }
+            }));
+  }
+
+  private static Stream<Class<?>> supertypes(Class<?> type) {
+    Stream<Class<?>> direct =
+        Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()));
+    return Stream.concat(Stream.of(type), direct.flatMap(TargetWaits::supertypes));
+  }
+
+  /** Measures the calls of a batch without a proxy, because those for each change must be cheap. */
+  private final class MeasuredBatch implements Parcel {
+    private final Parcel inner;
+
+    MeasuredBatch(Parcel inner) {
+      this.inner = inner;
+    }
+
+    @Override
+    public void add(Change change) {
+      inner.add(change);
+    }
+
+    @Override
+    public int changes() {
+      return inner.changes();
+    }
+
+    @Override
+    public long bytes() {
+      return inner.bytes();
+    }
+
+    @Override
+    public boolean isFull() {
+      return inner.isFull();
+    }
+
+    @Override
+    public int room() {
+      return inner.room();
+    }
+
+    @Override
+    public boolean isOverfull() {
+      return inner.isOverfull();
+    }
+
+    @Override
+    public void sendAhead() {
+      during(() -> {
+        inner.sendAhead();
+        return inner;
+      });
+    }
+
+    @Override
+    public Delivery send(Checkpoint through) {
+      Delivery delivery = during(() -> inner.send(through));
+      return () -> during(delivery::await);
+    }
+  }
+}

@@ -1,0 +1,31 @@
+package dev.millrace.source.mongo.fields;
+
+import dev.millrace.model.Namespace;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The samples of what a pipeline reads. They ask the source only when they are used, and only while
+ * its connection is open.
+ *
+ * @param collections the pipeline's collections, or those that its views read
+ * @param views the rows of the pipeline's views, which are costly to sample
+ * @param readers returns the tables that show a collection's values: its own, or those of views
+ * @param existing lists all collections and views, also those that the pipeline leaves out
+ */
+public record SourceSamples(
+    Map<Namespace, FieldSample> collections,
+    Map<Namespace, FieldSample> views,
+    Function<Namespace, Set<Namespace>> readers,
+    Supplier<List<Namespace>> existing) {
+
+  public Map<Namespace, FieldSample> all() {
+    Map<Namespace, FieldSample> all = new HashMap<>(collections);
+    all.putAll(views);
+    return all;
+  }
+}

@@ -1,0 +1,283 @@
+package dev.millrace.engine.pipeline;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.checkpoint.CheckpointStore.Owner;
+import dev.millrace.checkpoint.internal.scope.PrivateFingerprints;
+import dev.millrace.checkpoint.internal.scope.RowRules;
+import dev.millrace.engine.PipelinePlan;
+import dev.millrace.engine.supervisor.Fakes;
+import dev.millrace.ha.SoloLeadership;
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.Namespace;
+import dev.millrace.model.Operation;
+import dev.millrace.model.Term;
+import dev.millrace.owner.Claim;
+import dev.millrace.owner.ExclusiveSink;
+import dev.millrace.owner.MemoryOwners;
+import dev.millrace.owner.OwnerStore;
+import dev.millrace.owner.OwningSink;
+import dev.millrace.owner.Run;
+import dev.millrace.owner.SeizingSink;
+import dev.millrace.owner.Writer;
+import dev.millrace.sink.Sink;
+import dev.millrace.source.CopyPlan;
+import dev.millrace.source.CopyPlan.Overwrite;
+import dev.millrace.source.CopySource;
+import dev.millrace.source.Source;
+import dev.millrace.source.SourceOpener;
+import dev.millrace.source.StartFrom;
+import dev.millrace.testing.Patience;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * The order of a start's requests decides what a kill or a second pipeline finds in between. The
+ * expected requests have one line for each phase.
+ */
+class PipelineStartTest {
+  private static final Namespace ORDERS = new Namespace("shop", "orders");
+  private static final UUID ORDERS_UUID = UUID.randomUUID();
+  private static final CopyPlan SNAPSHOTS =
+      new CopyPlan(CopyPlan.Snapshot.INITIAL, 1, 0, true, CopyPlan.HistoryLost.RESNAPSHOT);
+  private static final CopyPlan OVERWRITING = SNAPSHOTS.with(new Overwrite(Set.of(), true));
+
+  /** The methods that reach a server, or prepare the sink for that. */
+  private static final Set<String> REQUESTS =
+      Set.of(
+          ("connect open copying landmark list now begin resume save identify refuseOtherPipeline"
+                  + " fence collections writtenCollections areEmpty seize guardWith read register"
+                  + " replace")
+              .split(" "));
+
+  private final List<String> requests = new ArrayList<>();
+  private final Map<String, Writer> writers = new HashMap<>();
+  private final Map<String, Claim> claims = new HashMap<>();
+  private final Fakes.Store store = new Fakes.Store();
+  private final LeadershipTerm term =
+      new LeadershipTerm(
+          new Owner("test", ""),
+          SoloLeadership.LEAD,
+          new SupervisorRequests(() -> {}),
+          new StopWriter());
+
+  private String scope = "shop/*";
+
+  @AfterEach
+  void endRun() {
+    term.run().close();
+  }
+
+  @Test
+  void aFirstStartChecksForOtherPipelinesBeforeItsTermCanStopThem() {
+    assertThat(start(SNAPSHOTS))
+        .isEqualToNormalizingWhitespace(
+            """
+            source.connect sink.identify sink.refuseOtherPipeline store.begin owners.read sink.fence
+            sink.collections source.open source.copying
+            owners.read owners.register owners.read
+            stream.landmark store.save sink.guardWith
+            """);
+  }
+
+  @Test
+  void aRetryKeepsItsTermAndSavesNothingNew() {
+    start(CopyPlan.none());
+
+    assertThat(start(CopyPlan.none()))
+        .isEqualToNormalizingWhitespace(
+            """
+            source.connect sink.identify store.resume sink.fence
+            source.open
+            owners.read owners.register owners.read
+            sink.guardWith
+            """);
+  }
+
+  @Test
+  void overwriteTakesATableOnlyAfterItsSnapshotIsStored() {
+    giveOrdersTo("trial");
+
+    assertThat(start(OVERWRITING))
+        .isEqualToNormalizingWhitespace(
+            """
+            source.connect sink.identify store.begin sink.fence
+            sink.collections source.open source.copying
+            owners.read owners.register owners.read source.copying reader.list
+            source.copying reader.list reader.list sink.seize
+            sink.writtenCollections sink.collections stream.landmark store.save owners.replace sink.guardWith
+            """);
+    assertThat(claims.get("shop.orders").includes("shop")).isTrue();
+  }
+
+  @Test
+  void aRetryDoesNotOverwriteAgain() {
+    start(OVERWRITING);
+    giveOrdersTo("trial");
+
+    assertThat(start(OVERWRITING)).doesNotContain("sink.seize", "owners.replace");
+  }
+
+  @Test
+  void aNamesakeOfAnotherSourceIsRefusedBeforeTheFence() {
+    giveOrdersTo("shop");
+
+    assertThatThrownBy(() -> start(SNAPSHOTS)).hasMessageContaining("reads another MongoDB");
+    assertThat(requests).doesNotContain("sink.fence", "store.save", "owners.register");
+  }
+
+  @Test
+  void aChangedScopeAdvancesTheClusterTimeBeforeTheSave() {
+    start(SNAPSHOTS);
+    scope = "fe28 shop/*";
+
+    assertThat(start(SNAPSHOTS))
+        .isEqualToNormalizingWhitespace(
+            """
+            source.connect sink.identify store.resume sink.fence
+            source.open source.copying
+            owners.read owners.register owners.read
+            reader.now stream.landmark store.save sink.guardWith
+            """);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0123456789abcdef01234567, 0123456789abcdef01234567, true",
+    "0123456789abcdef01234567, 0123456789abcdef01234568, false",
+    "admin:1, admin:1, true",
+    "rs0/user:a:1, rs0/user:a:1, true",
+    "rs0/user:a:1, rs0, false",
+    "rs0, rs0, false",
+    "'', '', false"
+  })
+  void withoutALandmarkOnlyAUniqueIdProvesTheSameServer(
+      String stored, String present, boolean proves) {
+    Checkpoint checkpoint = Checkpoint.initial(Fakes.position(0), Term.NONE, stored, scope);
+    StartFacts.History history =
+        new StartFacts.History(
+            Optional.of(checkpoint),
+            Beginning.STORED,
+            checkpoint.position(),
+            present,
+            scope,
+            PrivateFingerprints.NONE,
+            false);
+
+    assertThat(history.provesSameServer()).isEqualTo(proves);
+  }
+
+  private void giveOrdersTo(String pipeline) {
+    writers.put(
+        pipeline, new Writer(pipeline, "admin:staging", "", RowRules.NONE, false, Run.UNKNOWN));
+    claims.put(
+        "shop.orders",
+        new Claim(List.of(pipeline), ORDERS, UUID.randomUUID(), Claim.State.FOLLOWED));
+  }
+
+  /** Returns the requests of one start. */
+  private String start(CopyPlan copy) {
+    PipelinePlan plan =
+        new PipelinePlan(
+            "shop",
+            opener(),
+            this::sink,
+            () -> recording("store", CheckpointStore.class, store.open()),
+            new StartFrom.Now(),
+            EnumSet.allOf(Operation.class),
+            1_000,
+            1_000,
+            Duration.ZERO,
+            Patience.LIMIT,
+            copy);
+    requests.clear();
+    try (ResourceStack resources = new ResourceStack()) {
+      PipelineStart.open(plan, term, new MetricsRecorder(), Beginning.STORED, resources);
+    }
+    return String.join(" ", requests);
+  }
+
+  private SourceOpener opener() {
+    Source stream =
+        stub(
+            "stream",
+            Map.of("opened", Fakes.position(0), "deployment", "admin:production", "scope", scope),
+            Source.class);
+    CopySource.Listing listing =
+        new CopySource.Listing(
+            Map.of(ORDERS, new CopySource.Entry.Copyable(ORDERS_UUID, true, 1, 1)), 1);
+    CopySource reader =
+        stub("reader", Map.of("now", 1L, "follows", true, "list", listing), CopySource.class);
+    return stub("source", Map.of("open", stream, "copying", reader), SourceOpener.class);
+  }
+
+  /** No real sink has all three kinds of ownership. */
+  private Sink sink() {
+    Optional<OwnerStore> owners =
+        Optional.of(
+            recording("owners", OwnerStore.class, new MemoryOwners("shop", writers, claims)));
+    return stub(
+        "sink",
+        Map.of(
+            "fence",
+            store.saved.stream().reduce((earlier, later) -> later),
+            "keepsCheckpoint",
+            true,
+            "softDeletes",
+            false,
+            "owners",
+            owners,
+            "ownersBeforeFence",
+            owners,
+            "filledTables",
+            Map.of(),
+            "seize",
+            Set.of()),
+        Sink.class,
+        ExclusiveSink.class,
+        OwningSink.class,
+        SeizingSink.class);
+  }
+
+  private <T> T stub(String name, Map<String, Object> answers, Class<T> type, Class<?>... sides) {
+    InvocationHandler answering =
+        (proxy, method, arguments) ->
+            method.isDefault() && !answers.containsKey(method.getName())
+                ? InvocationHandler.invokeDefault(proxy, method, arguments)
+                : answers.get(method.getName());
+    return proxy(name, answering, type, sides);
+  }
+
+  private <T> T recording(String name, Class<T> type, T real) {
+    return proxy(name, (proxy, method, arguments) -> method.invoke(real, arguments), type);
+  }
+
+  private <T> T proxy(String name, InvocationHandler next, Class<T> type, Class<?>... sides) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            type.getClassLoader(),
+            Stream.concat(Stream.of(type), Stream.of(sides)).toArray(Class<?>[]::new),
+            (proxy, method, arguments) -> {
+              if (REQUESTS.contains(method.getName())) {
+                requests.add(name + "." + method.getName());
+              }
+              return next.invoke(proxy, method, arguments);
+            }));
+  }
+}

@@ -1,0 +1,34 @@
+package dev.millrace.views;
+
+import dev.millrace.checkpoint.internal.scope.PrivateFingerprints;
+import dev.millrace.source.Source;
+import dev.millrace.source.internal.exact.TimedSource;
+import dev.millrace.table.DeclaredTypes;
+import dev.millrace.testing.Forwarding;
+import org.junit.jupiter.api.Test;
+
+class ViewWrappersTest {
+
+  @Test
+  void theStreamForwardsAllThatDoesNotDescribeViews() {
+    Forwarding.of(Source.class, it -> new ViewStream(it, "views", PrivateFingerprints.NONE))
+        .declines("scope", "the checkpoint names the views")
+        .declines("privateFingerprints", "the private fields are those of the views")
+        .declines("viewStates", "the wrapped stream has only collections")
+        .declines(TimedSource.class, "rows are computed later than their events")
+        .check();
+  }
+
+  @Test
+  void theTypesForwardAllThatDoesNotDescribeCollections() {
+    Forwarding.of(DeclaredTypes.class, it -> new ViewTypes(it, () -> null))
+        .declines("of", "a view has no validator")
+        .declines("withFractions", "a search would compute the whole view")
+        .declines("geoPaths", "a view has no indexes")
+        .declines("lacksPostImages", "rows are computed, and need no post-images")
+        .declines("omitsDeletes", "views follow all operations")
+        .declines("readsViews", "it is always true")
+        .declines("sample", "the reader of the views takes the sample")
+        .check();
+  }
+}

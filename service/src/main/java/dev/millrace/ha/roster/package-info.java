@@ -1,0 +1,5 @@
+/**
+ * The list through which the instances of a cluster find each other. {@link MongoRosterStore} keeps
+ * it in the source.
+ */
+package dev.millrace.ha.roster;
