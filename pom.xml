@@ -18,7 +18,12 @@
 
   <modules>
     <module>tools/lab</module>
-    <module>core</module>
+    <module>base</module>
+    <module>contracts</module>
+    <module>source</module>
+    <module>engine</module>
+    <module>library</module>
+    <module>views</module>
     <module>config</module>
     <module>writer</module>
     <module>targets/sql</module>
@@ -60,6 +65,8 @@
     <servers>require</servers>
     <!-- -Drepetitions=run includes the tests with @Repetition. -->
     <repetitions>skip</repetitions>
+    <!-- A module that reads MongoDB sets this to false, so that -Pfull tests it on all versions. -->
+    <other.mongodbs.skip>true</other.mongodbs.skip>
     <test.heap>768m</test.heap>
     <!-- Whether tests and their servers keep their files in memory, if there is plenty. -->
     <test.in.memory>true</test.in.memory>
@@ -158,6 +165,11 @@
 
       <dependency>
         <groupId>org.mongodb</groupId>
+        <artifactId>bson</artifactId>
+        <version>${mongodb.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mongodb</groupId>
         <artifactId>mongodb-driver-sync</artifactId>
         <version>${mongodb.version}</version>
       </dependency>
@@ -201,7 +213,7 @@
         <artifactId>jnats</artifactId>
         <version>2.27.0</version>
         <exclusions>
-          <!-- Another edition of the Bouncy Castle that core brings, with the same class names. -->
+          <!-- Another edition of the Bouncy Castle that base brings, with the same class names. -->
           <exclusion>
             <groupId>org.bouncycastle</groupId>
             <artifactId>bcprov-lts8on</artifactId>
@@ -395,8 +407,8 @@
             </execution>
           </executions>
         </plugin>
-        <!-- The next three build the Javadoc and source jars of core and writer, in the profile release.
-             The Javadoc is made from a copy of the files that core/src/api/types.txt lists, so it shows no others. -->
+        <!-- The next three build the Javadoc and source jars of library and writer, in the profile release.
+             The Javadoc is made from a copy of the files that library/src/api/types.txt lists, so it shows no others. -->
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-antrun-plugin</artifactId>
@@ -410,7 +422,7 @@
               </goals>
               <configuration>
                 <target>
-                  <loadfile property="api.files" srcFile="${project.basedir}/../core/src/api/types.txt">
+                  <loadfile property="api.files" srcFile="${project.basedir}/../library/src/api/types.txt">
                     <filterchain>
                       <tokenfilter delimOutput=".java,">
                         <containsregex pattern="^dev"/>
@@ -418,9 +430,12 @@
                       </tokenfilter>
                     </filterchain>
                   </loadfile>
-                  <!-- The Javadoc of writer includes the types of core, because the author of a target needs both. -->
+                  <!-- The Javadoc of writer includes the types of the library, because the author of a target needs both. -->
                   <sync todir="${project.build.directory}/api-sources">
-                    <fileset dir="${project.basedir}/../core/src/main/java" includes="${api.files}"/>
+                    <fileset dir="${project.basedir}/../base/src/main/java" includes="${api.files}"/>
+                    <fileset dir="${project.basedir}/../contracts/src/main/java" includes="${api.files}"/>
+                    <fileset dir="${project.basedir}/../engine/src/main/java" includes="${api.files}"/>
+                    <fileset dir="${project.basedir}/../library/src/main/java" includes="${api.files}"/>
                     <fileset dir="${project.build.sourceDirectory}" includes="${api.files}"/>
                   </sync>
                 </target>
@@ -449,7 +464,7 @@
                     <version>${project.version}</version>
                   </additionalDependency>
                 </additionalDependencies>
-                <overview>${project.basedir}/../core/src/api/overview.html</overview>
+                <overview>${project.basedir}/../library/src/api/overview.html</overview>
                 <doctitle>Millrace ${project.version}</doctitle>
                 <windowtitle>Millrace</windowtitle>
                 <bottom>Licensed under Apache-2.0.</bottom>
@@ -498,8 +513,8 @@
             </execution>
           </executions>
         </plugin>
-        <!-- Compares core and writer with the API of release 1.3.0. A baseline has only the types of core/src/api/types.txt
-             and their supertypes, so all other types can change. core/src/api/Shrink.java writes the baselines. -->
+        <!-- Compares library and writer with the API of release 1.3.0. A baseline has only the types of library/src/api/types.txt
+             and their supertypes, so all other types can change. library/src/api/Shrink.java writes the baselines. -->
         <plugin>
           <groupId>com.github.siom79.japicmp</groupId>
           <artifactId>japicmp-maven-plugin</artifactId>
@@ -733,7 +748,7 @@
         <first.tier.excludes/>
       </properties>
     </profile>
-    <!-- All tiers, with long and repeated runs. core adds the other versions of MongoDB. -->
+    <!-- All tiers, with long and repeated runs. -->
     <profile>
       <id>full</id>
       <properties>
@@ -750,6 +765,58 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-failsafe-plugin</artifactId>
+          </plugin>
+          <!-- Repeats the tests with @NeedsServers, of all tiers, on the other versions of MongoDB. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>mongodb-6.0</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <skip>${other.mongodbs.skip}</skip>
+                  <groups>servers</groups>
+                  <excludedGroups combine.self="override"/>
+                  <reportNameSuffix>mongodb-6.0</reportNameSuffix>
+                  <systemPropertyVariables>
+                    <mongod.version>6.0</mongod.version>
+                  </systemPropertyVariables>
+                </configuration>
+              </execution>
+              <execution>
+                <id>mongodb-7.0</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <skip>${other.mongodbs.skip}</skip>
+                  <groups>servers</groups>
+                  <excludedGroups combine.self="override"/>
+                  <reportNameSuffix>mongodb-7.0</reportNameSuffix>
+                  <systemPropertyVariables>
+                    <mongod.version>7.0</mongod.version>
+                  </systemPropertyVariables>
+                </configuration>
+              </execution>
+              <execution>
+                <id>mongodb-8.3</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <skip>${other.mongodbs.skip}</skip>
+                  <groups>servers</groups>
+                  <excludedGroups combine.self="override"/>
+                  <reportNameSuffix>mongodb-8.3</reportNameSuffix>
+                  <systemPropertyVariables>
+                    <mongod.version>8.3</mongod.version>
+                  </systemPropertyVariables>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>
@@ -803,7 +870,7 @@
       </build>
     </profile>
     <!-- What a contributor's code must pass, and a user need not wait for: warnings, Error Prone, NullAway and the
-         format. core and writer add the check of their API. -->
+         format. library and writer add the check of their API. -->
     <profile>
       <id>checks</id>
       <properties>

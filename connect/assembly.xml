@@ -29,8 +29,8 @@
         <include>connect/README.md</include>
         <include>connect/docs/*</include>
         <include>*/DESIGN.md</include>
-        <include>core/src/api/types.txt</include>
-        <include>core/src/api/overview.html</include>
+        <include>library/src/api/types.txt</include>
+        <include>library/src/api/overview.html</include>
         <include>targets/*/*.md</include>
         <include>examples/*/pom.xml</include>
         <include>examples/*/src/**</include>

@@ -20,15 +20,13 @@
   <dependencies>
     <dependency>
       <groupId>dev.millrace</groupId>
-      <artifactId>millrace-core</artifactId>
+      <artifactId>millrace-engine</artifactId>
       <version>${project.version}</version>
-      <exclusions>
-        <!-- Only live views use it. -->
-        <exclusion>
-          <groupId>com.h2database</groupId>
-          <artifactId>h2-mvstore</artifactId>
-        </exclusion>
-      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.millrace</groupId>
+      <artifactId>millrace-source</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <!-- Its records; the worker has Kafka's clients. -->
     <dependency>

@@ -13,6 +13,7 @@
   <description>Applies batches to tables, and calls a target for storage.</description>
 
   <dependencies>
+    <!-- The writer itself needs only the contracts. A plugin that depends on it may use the whole library. -->
     <dependency>
       <groupId>dev.millrace</groupId>
       <artifactId>millrace-core</artifactId>

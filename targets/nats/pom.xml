@@ -16,7 +16,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.millrace</groupId>
-      <artifactId>millrace-core</artifactId>
+      <artifactId>millrace-source</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

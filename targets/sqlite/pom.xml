@@ -16,7 +16,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.millrace</groupId>
-      <artifactId>millrace-core</artifactId>
+      <artifactId>millrace-contracts</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

@@ -14,7 +14,7 @@
   <description>Real servers for tests, the demo and the benchmarks: finds, starts and stops them; workload; comparison.</description>
 
   <properties>
-    <!-- The default factory is in the tests of core, which depend on this module. -->
+    <!-- The default factory is in the tests of base, which depend on this module. -->
     <test.temp.dirs>org.junit.jupiter.api.io.TempDirFactory$Standard</test.temp.dirs>
     <!-- All other modules wait for this one. -->
     <test.forks>${forks.alone}</test.forks>

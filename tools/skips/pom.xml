@@ -16,7 +16,7 @@
   <properties>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- The usual one is among the tests of core. -->
+    <!-- The usual one is among the tests of base. -->
     <test.temp.dirs>org.junit.jupiter.api.io.TempDirFactory$Standard</test.temp.dirs>
     <test.forks>1</test.forks>
     <!-- The report ends every tier, on the console. -->

@@ -24,7 +24,19 @@ class LocaleTest {
           "(SELECT|UPDATE|INSERT|LIMIT|OFFSET) .*%(\\d+\\$)?d|%(\\d+\\$)?d (AND|AS) |[a-z_.-]%d|%0\\dd");
 
   @ParameterizedTest
-  @ValueSource(strings = {"core", "targets", "connect", "verify"})
+  @ValueSource(
+      strings = {
+        "base",
+        "contracts",
+        "source",
+        "engine",
+        "views",
+        "library",
+        "tap",
+        "targets",
+        "connect",
+        "verify"
+      })
   void noStatementOrNameHasTheDigitsOfTheLocale(String folder) throws IOException {
     List<Path> sources;
     try (Stream<Path> files = Files.walk(Repository.root().resolve(folder))) {

@@ -32,13 +32,12 @@ final class Installation {
     this.folder = folder;
     link(Path.of(System.getProperty("maven.repository")), REPOSITORY, "dev", "millrace");
     install("millrace-parent", ROOT.resolve("pom.xml"), ".pom");
-    install("millrace-writer", ROOT.resolve("writer/pom.xml"), ".pom");
-    install(
-        "millrace-writer",
-        ROOT.resolve("writer/target/millrace-writer-" + VERSION + ".jar"),
-        ".jar");
-    install("millrace-core", ROOT.resolve("core/pom.xml"), ".pom");
-    install("millrace-core", ROOT.resolve("core/target/millrace-core-" + VERSION + ".jar"), ".jar");
+    for (String module : List.of("base", "contracts", "source", "engine", "library", "writer")) {
+      String artifact = module.equals("library") ? "millrace-core" : "millrace-" + module;
+      Path built = ROOT.resolve(module);
+      install(artifact, built.resolve("pom.xml"), ".pom");
+      install(artifact, built.resolve("target/" + artifact + "-" + VERSION + ".jar"), ".jar");
+    }
     copy(ROOT.resolve("millrace"), folder.resolve("millrace"));
     copy(ROOT.resolve(".mvn/find-jdk.sh"), folder.resolve(".mvn/find-jdk.sh"));
     copy(

@@ -38,7 +38,7 @@ class SnapshotCoverageTest {
     Stream<String> options =
         Stream.of(Sink.class.getMethods()).filter(Method::isDefault).map(Method::getName);
     Stream<String> kinds =
-        Repository.files(Repository.root().resolve("core/src/main/java"), "Sink.java").stream()
+        Repository.files(Repository.root().resolve("contracts/src/main/java"), "Sink.java").stream()
             .flatMap(file -> KIND_OF_SINK.matcher(Repository.read(file)).results())
             .map(it -> it.group(1));
     return Stream.concat(options, kinds);

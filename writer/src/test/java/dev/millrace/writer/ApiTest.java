@@ -25,8 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks the baselines, the Javadoc's programs and the examples against the list of the API. */
 class ApiTest {
   private static final Path ROOT = Repository.root();
-  private static final List<String> MODULES = List.of("core", "writer");
-  private static final String LIST = "core/src/api/types.txt";
+  private static final List<String> MODULES = List.of("library", "writer");
+  private static final String LIST = "library/src/api/types.txt";
   private static final List<String> LISTED =
       Repository.read(ROOT.resolve(LIST))
           .lines()
@@ -57,7 +57,7 @@ class ApiTest {
 
   @Test
   void theProgramsOfTheJavadocCompileAndNeedOnlyListedTypes() throws IOException {
-    String page = Repository.read(ROOT.resolve("core/src/api/overview.html"));
+    String page = Repository.read(ROOT.resolve("library/src/api/overview.html"));
     List<Path> programs = new ArrayList<>();
     for (String program : matches("(?s)<pre>\\{@code(.*?)}</pre>", page)) {
       String name = matches("public class (\\w+)", program).getFirst();
