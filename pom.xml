@@ -589,6 +589,11 @@
                     <include>dev.millrace.writer.storage.TableStorage</include>
                     <include>dev.millrace.writer.storage.UserTables</include>
                   </includes>
+                  <!-- Their elements were texts with a mark, and are types now. No guide or example overrides them. -->
+                  <excludes combine.children="append">
+                    <exclude>dev.millrace.sink.SinkDefaults#suspended()</exclude>
+                    <exclude>dev.millrace.table.TableView#missingValues(dev.millrace.model.Namespace,dev.millrace.model.RawValue)</exclude>
+                  </excludes>
                   <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
                 </parameter>
               </configuration>
