@@ -28,6 +28,8 @@ final class CheckedParser implements Parser {
   private static final Pattern STANDARD_TAG =
       Pattern.compile("tag:yaml\\.org,2002:(str|int|float|bool|null|timestamp|map|seq|merge)");
 
+  private static final String MERGE_TAG = "tag:yaml.org,2002:merge";
+
   private final Parser parser;
   private final Map<Anchor, Extent> anchors = new HashMap<>();
 
@@ -66,6 +68,9 @@ final class CheckedParser implements Parser {
         Extent extent = new Extent(scalar.getValue().length() + 1L, 0);
         scalar.getAnchor().ifPresent(it -> anchors.put(it, extent));
         addToParent(extent);
+        if (scalar.getTag().filter(MERGE_TAG::equals).isPresent()) {
+          return withoutTag(scalar);
+        }
       }
       case CollectionStartEvent start -> {
         checkTag(start, start.getTag());
@@ -79,6 +84,21 @@ final class CheckedParser implements Parser {
       default -> {}
     }
     return event;
+  }
+
+  /**
+   * Tools such as yq write {@code !!merge <<}. With that tag, the composer would merge by itself,
+   * and put the keys in another order than {@link YamlTree} does.
+   */
+  private static ScalarEvent withoutTag(ScalarEvent scalar) {
+    return new ScalarEvent(
+        scalar.getAnchor(),
+        Optional.empty(),
+        scalar.getImplicit(),
+        scalar.getValue(),
+        scalar.getScalarStyle(),
+        scalar.getStartMark(),
+        scalar.getEndMark());
   }
 
   private Extent expand(AliasEvent alias) {

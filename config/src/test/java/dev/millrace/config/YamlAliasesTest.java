@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A file with anchors means the same as the file in which they are written out. */
 class YamlAliasesTest extends ConfigFixture {
@@ -52,9 +54,10 @@ class YamlAliasesTest extends ConfigFixture {
   }
 
   /** The order of a filter's keys is part of the stored scope. */
-  @Test
-  void mergedKeysStandWhereTheMergeKeyIs() {
-    assertThat(YamlTree.read("{a: x, <<: {b: x, c: x}, d: x, b: y}").toString())
+  @ParameterizedTest
+  @ValueSource(strings = {"<<", "!!merge <<"})
+  void mergedKeysStandWhereTheMergeKeyIs(String key) {
+    assertThat(YamlTree.read("{a: x, " + key + ": {b: x, c: x}, d: x, b: y}").toString())
         .isEqualTo("{'a':'x','b':'y','c':'x','d':'x'}".replace('\'', '"'));
   }
 
