@@ -65,7 +65,7 @@
     <servers>require</servers>
     <!-- -Drepetitions=run includes the tests with @Repetition. -->
     <repetitions>skip</repetitions>
-    <!-- A module that reads MongoDB sets this to false, so that -Pfull tests it on all versions. -->
+    <!-- source, views and library set this to false, so that -Pfull tests them on all versions of MongoDB. -->
     <other.mongodbs.skip>true</other.mongodbs.skip>
     <test.heap>768m</test.heap>
     <!-- Whether tests and their servers keep their files in memory, if there is plenty. -->

@@ -58,6 +58,7 @@
       <testResource>
         <directory>../engine/target/test-classes</directory>
         <includes>
+          <include>dev/millrace/testing/**</include>
           <include>**/Supervisors.class</include>
         </includes>
       </testResource>

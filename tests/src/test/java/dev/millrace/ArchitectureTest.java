@@ -105,6 +105,7 @@ class ArchitectureTest {
               "dev.millrace.source.internal.rounds",
               "dev.millrace.source.internal.views",
               "dev.millrace.json",
+              "dev.millrace.table",
               "java..",
               "org.bson..",
               "org.jspecify..",
@@ -216,7 +217,10 @@ class ArchitectureTest {
           .resideOutsideOfPackage("dev.millrace.engine..")
           .should()
           .dependOnClassesThat()
-          .resideInAnyPackage("dev.millrace.engine.pipeline", "dev.millrace.engine.snapshot");
+          .resideInAnyPackage(
+              "dev.millrace.engine.pipeline",
+              "dev.millrace.engine.snapshot",
+              "dev.millrace.engine.sweep");
 
   @ArchTest
   static final ArchRule onlyReadersOfMongoUseThePartsOfTheSource =

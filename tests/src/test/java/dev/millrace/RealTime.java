@@ -25,7 +25,7 @@ final class RealTime {
           "cli.common.StopDeadline",
           "cli.run.LoginRotation",
           "cli.verify.FileScanLimit",
-          "engine.internal.pipeline.TargetWatchdog",
+          "engine.pipeline.TargetWatchdog",
           "verify.audit.Audit",
           // Polls or retries, because a server or a pipeline does not announce the awaited state.
           "cli.common.SilentOwner",
@@ -37,7 +37,7 @@ final class RealTime {
           "conformance.FailPoints",
           "ha.raft.ElectedLead",
           "source.mongo.Members",
-          "source.mongo.internal.connection.SecondaryMembers",
+          "source.mongo.connection.SecondaryMembers",
           "sql.SqlTableUpgrade",
           "targets.kafka.topics.TopicAdmin",
           "verify.Backoff",
@@ -50,7 +50,7 @@ final class RealTime {
       List.of(
           // Passes the system's clock, or its time, to code that takes it as an argument.
           "cli.run.HealthProbes",
-          "engine.internal.pipeline.MetricsRecorder",
+          "engine.pipeline.MetricsRecorder",
           "http.AuditMetrics",
           "http.AuditRoutes",
           "http.ChartHistory",
@@ -68,19 +68,19 @@ final class RealTime {
           "cli.run.RunningProgram",
           "cli.status.StoredStatus",
           "cli.verify.BackgroundVerifications",
-          "engine.internal.pipeline.SupervisorRequests",
-          "engine.internal.pipeline.SupervisorStatus",
+          "engine.pipeline.SupervisorRequests",
+          "engine.pipeline.SupervisorStatus",
           "targets.mongodb.cutover.CutoverRecord",
           "targets.mongodb.cutover.MongoCutover",
           "targets.mongodb.cutover.StepEstimates",
           "verify.audit.Audit",
           // Compares with the time of a pipeline's state, or of a file.
-          "engine.Relief",
+          "cli.run.Relief",
           "internal.NativeLibraries",
           "targets.iceberg.storage.TemporaryFolder",
           // Stands in for the time of a server that reports none, or has not been asked yet.
           "source.mongo.ScanningOpener",
-          "source.mongo.internal.scan.ScannedServer");
+          "source.mongo.scan.ScannedServer");
 
   private static final Pattern SLEEP =
       Pattern.compile(".*[.](sleep|sleepUninterruptibly|LockSupport[.]park(Nanos|Until))[(].*");

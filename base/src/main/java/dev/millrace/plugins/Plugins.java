@@ -39,6 +39,10 @@ public final class Plugins {
   private static final String JAR = ".jar";
   private static final String SERVICES = "META-INF/services/dev.millrace.";
 
+  /** A plugin's copy of the library, of any release, would register its services a second time. */
+  private static final Pattern OWN_JAR =
+      Pattern.compile("millrace-(base|contracts|source|engine|core|writer)-\\d.*");
+
   private static final Pattern LOGIN_CLASS =
       Pattern.compile("(LoginModule|CallbackHandler)\\.class$");
 
@@ -224,7 +228,11 @@ public final class Plugins {
       return entry.toString().endsWith(JAR) ? List.of(entry) : List.of();
     }
     try (Stream<Path> files = Files.list(entry)) {
-      return files.filter(file -> file.toString().endsWith(JAR)).sorted().toList();
+      return files
+          .filter(file -> file.toString().endsWith(JAR))
+          .filter(file -> !OWN_JAR.matcher(String.valueOf(file.getFileName())).matches())
+          .sorted()
+          .toList();
     } catch (IOException | UncheckedIOException e) {
       warnLeftOut(String.valueOf(entry.getFileName()), "its folder cannot be read: " + e);
       return List.of();

@@ -111,6 +111,17 @@ class PluginsTest {
   }
 
   @Test
+  void ignoresAPluginsCopyOfTheLibrary() throws IOException {
+    Files.createDirectory(folder.resolve("rows"));
+    jar("rows/rows.jar", compile(Map.of("Rows", greeting("Rows", "\"rows\""))), "Rows");
+    Map<String, byte[]> moved = compile(Map.of("Moved", greeting("Moved", "\"rows\"")));
+    jar("rows/millrace-core-1.3.0.jar", moved, "Moved");
+
+    assertThat(found()).containsExactly("rows", "zebra");
+    assertThat(log.list).isEmpty();
+  }
+
+  @Test
   void leavesOutAPluginThatRegistersNothing() throws IOException {
     jar("silent.jar", compile(Map.of("Silent", greeting("Silent", "\"silent\""))));
     assertThat(found()).containsExactly("zebra");

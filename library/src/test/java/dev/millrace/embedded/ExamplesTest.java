@@ -2,6 +2,7 @@ package dev.millrace.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.model.Namespace;
 import java.io.File;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -31,7 +32,10 @@ class ExamplesTest {
     try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null)) {
       List<String> options =
           List.of(
-              "-d", classes.toString(), "-cp", classPath(Replication.class, BsonDocument.class));
+              "-d",
+              classes.toString(),
+              "-cp",
+              classPath(Replication.class, Namespace.class, BsonDocument.class));
       List<Path> programs =
           List.of(PROGRAMS.resolve("PrintChanges.java"), PROGRAMS.resolve("CopyToSqlite.java"));
       compiler

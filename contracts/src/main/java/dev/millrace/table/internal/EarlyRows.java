@@ -9,7 +9,7 @@ import dev.millrace.model.Namespace;
  * Decides which snapshot rows may be committed early: in a separate transaction, before the
  * transaction that stores the rest of their batch and its checkpoint. Such rows must be correct
  * even if the batch never commits. targets/postgres/DESIGN.md explains why these conditions
- * suffice.
+ * suffice. The engine's simulator tests them, so they are not in the SQL target.
  *
  * @param stored the checkpoint of the previous batch, which the target has committed
  * @param next the checkpoint of this batch

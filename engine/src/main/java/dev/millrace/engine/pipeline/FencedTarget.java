@@ -4,11 +4,11 @@ import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Begun;
 import dev.millrace.checkpoint.internal.age.Freshness;
 import dev.millrace.engine.PipelinePlan;
+import dev.millrace.engine.sweep.SecondOpinion;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Term;
 import dev.millrace.sink.Sink;
-import dev.millrace.sink.internal.sweep.SecondOpinion;
 import dev.millrace.sink.internal.sweep.SweepingSink;
 import java.util.Optional;
 

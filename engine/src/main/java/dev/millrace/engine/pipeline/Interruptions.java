@@ -1,7 +1,8 @@
 package dev.millrace.engine.pipeline;
 
+import dev.millrace.engine.Interruption;
+import dev.millrace.engine.Interruption.Kind;
 import dev.millrace.engine.PipelineState;
-import dev.millrace.engine.pipeline.Interruption.Kind;
 import dev.millrace.model.Failure;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,7 +2,7 @@ package dev.millrace.engine.supervisor;
 
 import dev.millrace.checkpoint.internal.age.TableAge;
 import dev.millrace.engine.CollectionActivity;
-import dev.millrace.engine.pipeline.Interruption;
+import dev.millrace.engine.Interruption;
 import dev.millrace.engine.pipeline.MetricsRecorder;
 import dev.millrace.internal.Outage;
 import dev.millrace.internal.time.ActivityClock;

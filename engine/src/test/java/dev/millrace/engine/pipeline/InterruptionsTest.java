@@ -2,8 +2,9 @@ package dev.millrace.engine.pipeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.engine.Interruption;
+import dev.millrace.engine.Interruption.Kind;
 import dev.millrace.engine.PipelineState;
-import dev.millrace.engine.pipeline.Interruption.Kind;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Term;
 import java.time.Duration;

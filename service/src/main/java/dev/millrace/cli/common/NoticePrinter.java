@@ -1,7 +1,7 @@
 package dev.millrace.cli.common;
 
+import dev.millrace.health.RemarkGroup;
 import dev.millrace.internal.log.Remark;
-import dev.millrace.internal.log.RemarkGroup;
 import dev.millrace.progress.Terminal;
 import dev.millrace.progress.TerminalText;
 import dev.millrace.progress.Wording;

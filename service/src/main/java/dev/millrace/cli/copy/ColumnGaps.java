@@ -1,9 +1,9 @@
 package dev.millrace.cli.copy;
 
 import dev.millrace.cli.common.NoticePrinter;
+import dev.millrace.health.RemarkGroup;
 import dev.millrace.internal.log.Phrase;
 import dev.millrace.internal.log.Remark;
-import dev.millrace.internal.log.RemarkGroup;
 import dev.millrace.model.MissingField;
 import dev.millrace.model.MissingField.Cause;
 import dev.millrace.model.Namespace;

@@ -1,6 +1,6 @@
 package dev.millrace.cli.remove;
 
-import dev.millrace.removal.TargetRecords;
+import dev.millrace.removal.internal.TargetRecords;
 import java.util.List;
 
 /**

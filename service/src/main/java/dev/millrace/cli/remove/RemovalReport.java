@@ -5,7 +5,7 @@ import dev.millrace.internal.advice.PrintedSql;
 import dev.millrace.internal.advice.Unprintable;
 import dev.millrace.progress.TerminalText;
 import dev.millrace.progress.Wording;
-import dev.millrace.removal.TargetRecords;
+import dev.millrace.removal.internal.TargetRecords;
 import java.nio.charset.CharsetEncoder;
 import java.util.ArrayList;
 import java.util.List;

@@ -9,7 +9,7 @@ import dev.millrace.cli.common.SilentOwner;
 import dev.millrace.cli.position.StoppedPipeline;
 import dev.millrace.config.LogConfig;
 import dev.millrace.config.MillraceConfig;
-import dev.millrace.removal.TargetRecords;
+import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.wiring.Wiring;
 import java.util.List;
 import java.util.Optional;

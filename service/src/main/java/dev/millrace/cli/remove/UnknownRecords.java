@@ -2,7 +2,7 @@ package dev.millrace.cli.remove;
 
 import dev.millrace.checkpoint.CheckpointStore.Stored;
 import dev.millrace.model.Term;
-import dev.millrace.removal.TargetRecords;
+import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.sink.Sink;
 import dev.millrace.targets.Target;
 import java.util.List;

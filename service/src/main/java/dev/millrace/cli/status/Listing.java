@@ -2,7 +2,7 @@ package dev.millrace.cli.status;
 
 import dev.millrace.cli.common.NoticePrinter;
 import dev.millrace.cli.common.Table;
-import dev.millrace.internal.log.RemarkGroup;
+import dev.millrace.health.RemarkGroup;
 import dev.millrace.progress.TerminalText;
 import dev.millrace.progress.Wording;
 import java.io.PrintStream;

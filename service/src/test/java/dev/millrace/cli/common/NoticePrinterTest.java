@@ -3,9 +3,9 @@ package dev.millrace.cli.common;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.health.RemarkGroup;
 import dev.millrace.internal.log.Phrase;
 import dev.millrace.internal.log.Remark;
-import dev.millrace.internal.log.RemarkGroup;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.List;

@@ -4,6 +4,7 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.model.Aggregates;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Sorts;
+import dev.millrace.codes.sections.SourceCodes;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Finding;
 import dev.millrace.model.NamePattern;
@@ -19,7 +20,6 @@ import dev.millrace.source.mongo.fields.SourceSamples;
 import dev.millrace.source.mongo.lookup.PositionCollections;
 import dev.millrace.source.mongo.options.MongoSourceOptions;
 import dev.millrace.source.mongo.options.Scope;
-import dev.millrace.source.mongo.privacy.PrivateFieldRewriter;
 import dev.millrace.source.mongo.protocol.DocumentReads;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -84,7 +84,7 @@ public final class UnusedRules {
                         "{}, because {name} in `private.collections` matches no collection. {} Otherwise, {}",
                         NamedField.Use.PRIVATE.risk(),
                         pattern,
-                        PrivateFieldRewriter.ADVICE_AFTER_RENAME,
+                        SourceCodes.ADVICE_AFTER_RENAME,
                         advice(pattern))
                     .risk(Warning.Risk.EXPOSES)
                     .finding()));

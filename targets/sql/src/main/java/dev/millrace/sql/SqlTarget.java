@@ -1,6 +1,6 @@
 package dev.millrace.sql;
 
-import dev.millrace.removal.RemovableTarget;
+import dev.millrace.removal.internal.RemovableTarget;
 import dev.millrace.targets.TransactionalTarget;
 import dev.millrace.writer.TargetWithColumns;
 import java.util.Map;

@@ -7,7 +7,7 @@ import dev.millrace.model.Term;
 import dev.millrace.owner.Holdings;
 import dev.millrace.owner.OwnerStore;
 import dev.millrace.owner.Owners;
-import dev.millrace.removal.TargetRecords;
+import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.table.TableName;
 import dev.millrace.writer.catalog.TableEntries;
 import dev.millrace.writer.records.RowRecords;

@@ -28,7 +28,19 @@ public interface SweepCheck {
 
   /** Whether {@link #review} has failed because of the source, so that no table is to blame. */
   static boolean isSourceError(RuntimeException error) {
-    return error.getCause() instanceof SourceLookups.SourceError;
+    return error.getCause() instanceof SourceError;
+  }
+
+  /**
+   * Replaces the cause of an error of the source. A target would take the original cause for an
+   * error of its own server.
+   */
+  final class SourceError extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    public SourceError() {
+      super("the source did not answer the lookup of a sweep", null, false, false);
+    }
   }
 
   /**

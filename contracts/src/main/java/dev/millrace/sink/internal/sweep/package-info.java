@@ -1,6 +1,5 @@
 /**
- * Checks a sweep against the source before a target deletes rows. A target calls {@link
- * dev.millrace.sink.internal.sweep.SweepCheck}; the rule is in {@link
- * dev.millrace.sink.internal.sweep.SecondOpinion}.
+ * How a target asks whether a sweep may delete its rows. It calls {@link SweepCheck}, which the
+ * engine supplies.
  */
 package dev.millrace.sink.internal.sweep;

@@ -31,9 +31,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PrivateFieldRewriter {
   /** Changes from before a rename carry the old name, so they need its rule. */
-  public static final String ADVICE_AFTER_RENAME =
-      "After a rename, add the new name to `private.collections`. Remove the old name only when the pipeline has caught up, and no collection will get that name again.";
-
   static final String MASKED = "***";
 
   private static final byte[] FULL = "fullDocument".getBytes(US_ASCII);

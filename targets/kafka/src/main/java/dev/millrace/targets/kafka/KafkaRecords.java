@@ -6,7 +6,7 @@ import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.model.Term;
-import dev.millrace.removal.TargetRecords;
+import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.targets.kafka.records.Outgoing;
 import dev.millrace.targets.kafka.records.RecordMaker;
 import dev.millrace.targets.kafka.topics.StateTopic;

@@ -4,7 +4,7 @@ import dev.millrace.internal.advice.Shell;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Term;
-import dev.millrace.removal.TargetRecords;
+import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
 import dev.millrace.targets.nats.connection.NatsSession;

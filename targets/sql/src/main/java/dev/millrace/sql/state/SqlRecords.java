@@ -4,7 +4,7 @@ import dev.millrace.checkpoint.CheckpointStore.Stored;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.owner.OwnerStore;
-import dev.millrace.removal.TargetRecords;
+import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.sql.database.Database;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.table.TableName;

@@ -7,7 +7,7 @@ import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
-import dev.millrace.removal.TargetRecords;
+import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.sink.Sink;
 import dev.millrace.sql.SqlDeadLetterStore;
 import dev.millrace.sql.SqlSink;

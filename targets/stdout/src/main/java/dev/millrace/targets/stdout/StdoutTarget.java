@@ -2,8 +2,8 @@ package dev.millrace.targets.stdout;
 
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Finding;
-import dev.millrace.removal.RemovableTarget;
-import dev.millrace.removal.TargetRecords;
+import dev.millrace.removal.internal.RemovableTarget;
+import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.sink.Sink;
 import dev.millrace.targets.Target;
 import dev.millrace.targets.Trial;

@@ -2,7 +2,7 @@ package dev.millrace.targets.iceberg.commit;
 
 import dev.millrace.checkpoint.CheckpointStore.Stored;
 import dev.millrace.model.Term;
-import dev.millrace.removal.TargetRecords;
+import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.targets.iceberg.catalog.Lake;
 import dev.millrace.targets.iceberg.settings.IcebergNames;
 import java.util.ArrayList;

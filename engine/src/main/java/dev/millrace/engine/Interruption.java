@@ -1,4 +1,4 @@
-package dev.millrace.engine.pipeline;
+package dev.millrace.engine;
 
 import java.time.Instant;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package dev.millrace.table;
+package dev.millrace.codes.sections;
 
 import dev.millrace.codes.Code;
 import dev.millrace.codes.CodeSection;

@@ -1,19 +1,16 @@
-package dev.millrace.source.mongo;
+package dev.millrace.codes.sections;
 
 import dev.millrace.codes.Code;
 import dev.millrace.codes.CodeSection;
 import dev.millrace.codes.Reaction;
 import dev.millrace.internal.advice.SkippedViews;
-import dev.millrace.source.mongo.privacy.PrivateFieldRewriter;
 import java.util.List;
 
-/**
- * The error codes of MongoDB as the source.
- *
- * @deprecated Public only for the service loader. Use {@link dev.millrace.codes.Codes#all}.
- */
-@Deprecated
+/** The error codes of MongoDB as the source. */
 public final class SourceCodes implements CodeSection {
+  public static final String ADVICE_AFTER_RENAME =
+      "After a rename, add the new name to `private.collections`. Remove the old name only when the pipeline has caught up, and no collection will get that name again.";
+
   @Override
   public String title() {
     return "MongoDB as the source";
@@ -104,12 +101,12 @@ public final class SourceCodes implements CodeSection {
             Reaction.CONTINUES,
             "A name in `private.collections` matches no collection, or no document in a sample has a private field. So the rule hides nothing.",
             "Correct a misspelt name; letter case counts. If the collection or field comes later, nothing. "
-                + PrivateFieldRewriter.ADVICE_AFTER_RENAME),
+                + ADVICE_AFTER_RENAME),
         new Code(
             "MR-PRIVATE-RENAMED",
             Reaction.CONTINUES,
             "A collection was renamed, and the settings hide fewer of its fields under the new name. Its rows stay as they are. Millrace holds the collection back before it would deliver such a field.",
-            PrivateFieldRewriter.ADVICE_AFTER_RENAME + " Or add the new name to `source.exclude`."),
+            ADVICE_AFTER_RENAME + " Or add the new name to `source.exclude`."),
         new Code(
             "MR-PRIVATE-MISSING",
             Reaction.STOPS,

@@ -1,16 +1,11 @@
-package dev.millrace.engine;
+package dev.millrace.codes.sections;
 
 import dev.millrace.codes.Code;
 import dev.millrace.codes.CodeSection;
 import dev.millrace.codes.Reaction;
 import java.util.List;
 
-/**
- * The error codes about positions, stored state and the engine itself.
- *
- * @deprecated Public only for the service loader. Use {@link dev.millrace.codes.Codes#all}.
- */
-@Deprecated
+/** The error codes about positions, stored state and the engine itself. */
 public final class EngineCodes implements CodeSection {
   @Override
   public String title() {

@@ -1,4 +1,4 @@
-package dev.millrace.sink.internal.sweep;
+package dev.millrace.engine.sweep;
 
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
@@ -8,6 +8,8 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Reason;
+import dev.millrace.sink.internal.sweep.SweepCheck;
+import dev.millrace.sink.internal.sweep.Verdict;
 import dev.millrace.source.CopySource;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,8 +1,8 @@
 package dev.millrace.testing;
 
+import dev.millrace.engine.sweep.SecondOpinion;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
-import dev.millrace.sink.internal.sweep.SecondOpinion;
 import dev.millrace.source.CopySource;
 import java.util.List;
 import java.util.Optional;

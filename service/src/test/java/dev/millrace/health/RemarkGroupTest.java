@@ -1,8 +1,11 @@
-package dev.millrace.internal.log;
+package dev.millrace.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.internal.advice.Shell;
+import dev.millrace.internal.log.Phrase;
+import dev.millrace.internal.log.Remark;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.ColumnAdvice;
 import dev.millrace.table.MissingValues;

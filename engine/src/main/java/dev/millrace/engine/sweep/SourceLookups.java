@@ -1,9 +1,10 @@
-package dev.millrace.sink.internal.sweep;
+package dev.millrace.engine.sweep;
 
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.sink.internal.sweep.SweepCheck;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Outcome;
 import dev.millrace.source.CopySource.Row;
@@ -39,18 +40,6 @@ final class SourceLookups {
 
     NoAnswerException(String reason) {
       super(reason, null, false, false);
-    }
-  }
-
-  /**
-   * Replaces the cause of an error of the source. A target would take the original cause for an
-   * error of its own server.
-   */
-  static final class SourceError extends Exception {
-    private static final long serialVersionUID = 1L;
-
-    private SourceError() {
-      super("the source did not answer the lookup of a sweep", null, false, false);
     }
   }
 
@@ -130,7 +119,7 @@ final class SourceLookups {
       if (e.failure() instanceof Failure.Fatal fatal) {
         return new Outcome.Refused(fatal.message());
       }
-      throw new MillraceException(e.failure(), new SourceError());
+      throw new MillraceException(e.failure(), new SweepCheck.SourceError());
     }
   }
 }

@@ -1,4 +1,4 @@
-package dev.millrace.removal;
+package dev.millrace.removal.internal;
 
 import java.util.Optional;
 

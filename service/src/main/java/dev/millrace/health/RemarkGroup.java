@@ -1,5 +1,7 @@
-package dev.millrace.internal.log;
+package dev.millrace.health;
 
+import dev.millrace.internal.log.Phrase;
+import dev.millrace.internal.log.Remark;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

@@ -1,4 +1,4 @@
-package dev.millrace.sink.internal.sweep;
+package dev.millrace.engine.sweep;
 
 import java.util.ArrayList;
 import java.util.List;

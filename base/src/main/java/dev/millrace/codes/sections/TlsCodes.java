@@ -1,4 +1,4 @@
-package dev.millrace.tls;
+package dev.millrace.codes.sections;
 
 import dev.millrace.codes.Code;
 import dev.millrace.codes.CodeSection;

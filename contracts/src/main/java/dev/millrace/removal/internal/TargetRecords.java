@@ -1,4 +1,4 @@
-package dev.millrace.removal;
+package dev.millrace.removal.internal;
 
 import dev.millrace.checkpoint.CheckpointStore.Stored;
 import dev.millrace.model.Change;
