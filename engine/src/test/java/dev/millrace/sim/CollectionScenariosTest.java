@@ -376,7 +376,7 @@ class CollectionScenariosTest {
           s.untilCommitted();
           s.demand(new CopyRequest.Pause(List.of()));
           assertThat(s.view().edits().paused()).containsExactly("*");
-          s.demand(new CopyRequest.Again(List.of(), false));
+          s.demand(new CopyRequest.Again(List.of(), true));
           assertThat(s.view().collections()).anyMatch(it -> it.status().isPending());
           s.demand(new CopyRequest.Resume(List.of()));
           assertThat(s.view().edits().paused()).isEmpty();
@@ -396,7 +396,7 @@ class CollectionScenariosTest {
             s.start();
             s.untilCommitted();
             s.demand(new CopyRequest.Pause(paused));
-            s.demand(new CopyRequest.Again(List.of(), false));
+            s.demand(new CopyRequest.Again(List.of(), true));
             int reads = s.witness.reads(B).size();
             s.demand(new CopyRequest.Resume(List.of(A.toString())));
             s.untilCopied(A);
@@ -417,7 +417,7 @@ class CollectionScenariosTest {
           s.given(A, 0);
           s.start();
           s.untilCommitted();
-          s.ask(new CopyRequest.Again(List.of(A.collection(), A.toString()), false));
+          s.ask(new CopyRequest.Again(List.of(A.collection(), A.toString()), true));
           s.until("an answer", () -> s.answer().isDone());
           assertThat(s.answer()).isCompleted();
         });
@@ -547,7 +547,7 @@ class CollectionScenariosTest {
           stream.pass();
           s.untilHeld(stream);
           Hold rest = s.hold("copy", "read", reader -> s.witness.copied(A, 0).size() > 1);
-          s.ask(new CopyRequest.Again(List.of(A.toString()), false));
+          s.ask(new CopyRequest.Again(List.of(A.toString()), true));
           s.pass(stream, () -> s.witness.copied(A, 0).stream().anyMatch(Item.Row::isRenewed));
           rest.release();
           s.settle();

@@ -59,7 +59,7 @@ class CommitPointScenariosTest {
           s.start();
           s.untilCommitted();
           Hold listing = s.hold("errands", "list");
-          s.ask(new CopyRequest.Again(List.of(A.toString()), false));
+          s.ask(new CopyRequest.Again(List.of(A.toString()), true));
           s.untilHeld(listing);
           s.until("it is taken back", () -> !s.isCommitted());
           s.untilStored(s.put(A, 0));

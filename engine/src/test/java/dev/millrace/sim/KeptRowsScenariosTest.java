@@ -28,7 +28,7 @@ class KeptRowsScenariosTest {
         s -> {
           startWithout(Operation.DELETE, s);
           s.delete(A, 0);
-          s.demand(new CopyRequest.Again(List.of("a"), false));
+          s.demand(new CopyRequest.Again(List.of("a"), true));
           s.untilCommitted();
           assertThat(s.inSink(A, 0)).isNotNull();
 

@@ -135,8 +135,8 @@ class ChangeRoutesTest {
         .containsExactly(
             new CopyRequest.Add(List.of("a", "b_*")),
             new CopyRequest.Remove(List.of("a.b")),
-            new CopyRequest.Again(List.of(), false),
-            new CopyRequest.Again(List.of("users"), false),
+            new CopyRequest.Again(List.of(), true),
+            new CopyRequest.Again(List.of("users"), true),
             new CopyRequest.Pause(List.of("users")),
             new CopyRequest.Resume(List.of()),
             new CopyRequest.Renew(

@@ -155,7 +155,7 @@ final class Neighbour implements AutoCloseable {
   }
 
   void requestSnapshot(String collection) {
-    supervisor.request(new CopyRequest.Again(List.of(collection), false)).join();
+    supervisor.request(new CopyRequest.Again(List.of(collection), true)).join();
   }
 
   PipelineState state() {

@@ -114,7 +114,7 @@ class SuspendedCollectionTest extends Scenario {
     mendTable(pipe);
     pipe.hooks.rowsPerChunk(10);
     pipe.hooks.crashAt(Point.AFTER_ACK, Moment.with(Change.Read.class));
-    pipe.supervisor().request(new CopyRequest.Again(List.of("a"), false));
+    pipe.supervisor().request(new CopyRequest.Again(List.of("a"), true));
     pipe.awaitKilled();
     origin.delete("a", 3);
     pipe.start().awaitCommit(origin.time());

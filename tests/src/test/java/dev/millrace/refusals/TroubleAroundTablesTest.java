@@ -66,7 +66,7 @@ class TroubleAroundTablesTest extends Scenario {
         ALTER TABLE millrace_dead_letters ADD CONSTRAINT nothing_is_rejected CHECK (false)
         """);
 
-    pipe.request(new CopyRequest.Again(List.of(), false));
+    pipe.request(new CopyRequest.Again(List.of(), true));
 
     pipe.awaitDelivered(Change.Swept.class, "c", 1);
     pipe.awaitCommit(origin.insert("c", 100, "later").time());

@@ -29,7 +29,7 @@ class ChangedFilterTest extends Scenario {
     // A pipeline can deliver before its supervisor shows it and accepts requests.
     assertHeld(pipe, "a");
     pipe.request(new CopyRequest.Again(List.of(), false));
-    pipe.request(new CopyRequest.Again(List.of("a"), false));
+    pipe.request(new CopyRequest.Again(List.of("a"), true));
     assertHeld(pipe, "a");
 
     restartWith(pipe, "{_id: {$lt: 5}}");

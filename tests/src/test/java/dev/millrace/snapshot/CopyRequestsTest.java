@@ -76,7 +76,7 @@ class CopyRequestsTest extends Scenario {
     pipe.hooks.rowsPerChunk(20);
     pipe.start().awaitCommit(origin.time());
     Busy busy = new Busy("a", "b");
-    pipe.request(new CopyRequest.Again(List.of("a"), false));
+    pipe.request(new CopyRequest.Again(List.of("a"), true));
     pipe.awaitDelivered(Change.Swept.class, "a", 1);
     pipe.awaitCommit(busy.stop());
     pipe.judge();
@@ -158,7 +158,7 @@ class CopyRequestsTest extends Scenario {
     pipe.hooks.rowsPerChunk(10);
     pipe.start().awaitCommit(origin.time());
     CompletableFuture<Void> again =
-        pipe.supervisor().request(new CopyRequest.Again(List.of("a"), false));
+        pipe.supervisor().request(new CopyRequest.Again(List.of("a"), true));
     origin.rename("outside", "late").delete("late", 5);
     again.get(Patience.SECONDS, TimeUnit.SECONDS);
     pipe.awaitCommit(origin.time());
@@ -171,7 +171,7 @@ class CopyRequestsTest extends Scenario {
     Origin origin = origin().fill("a", 0, 10);
     Pipe pipe = pipe(target);
     pipe.start().awaitCommit(origin.time());
-    assertThat(pipe.supervisor().request(new CopyRequest.Again(List.of("nothing"), false)))
+    assertThat(pipe.supervisor().request(new CopyRequest.Again(List.of("nothing"), true)))
         .failsWithin(Patience.SECONDS, TimeUnit.SECONDS)
         .withThrowableThat()
         .withMessageContaining("MR-COLLECTION-UNKNOWN");

@@ -54,7 +54,7 @@ class RefusedCollectionsTest extends Scenario {
 
     servers().failPointOff("failCommand");
     // It is tried again by itself, twice a minute; asked for, it is tried at once.
-    pipe.request(new CopyRequest.Again(List.of("secret"), false));
+    pipe.request(new CopyRequest.Again(List.of("secret"), true));
     pipe.awaitCommit(origin.time());
     assertThat(pipe.judge().documents()).isEqualTo(91);
   }

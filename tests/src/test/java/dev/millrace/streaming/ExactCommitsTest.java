@@ -147,7 +147,7 @@ class ExactCommitsTest extends Scenario {
     assertThat(commits.stream().map(Seen::bookings).distinct()).hasSizeLessThan(10);
 
     long last = origin.update("savings", 1, "last").time();
-    pipe.request(new CopyRequest.Again(List.of(), false));
+    pipe.request(new CopyRequest.Again(List.of(), true));
     pipe.awaitCommit(last);
     // Without a change, only the next commit point needs the stream.
     snapshotAgain();
@@ -158,7 +158,7 @@ class ExactCommitsTest extends Scenario {
 
   private void snapshotAgain() throws Exception {
     long rows = pipe.delivered(Change.Read.class, "savings");
-    pipe.request(new CopyRequest.Again(List.of(), false));
+    pipe.request(new CopyRequest.Again(List.of(), true));
     // Right after the request, the status can still show the previous commit point.
     pipe.until("new rows", () -> pipe.delivered(Change.Read.class, "savings") > rows);
     pipe.await("the snapshot", view -> view.commit().consistent());

@@ -116,7 +116,7 @@ class ViewTargetsTest extends ViewScenario {
 
   private void requestSnapshot() throws Exception {
     supervisor()
-        .request(new CopyRequest.Again(List.of("bills"), false))
+        .request(new CopyRequest.Again(List.of("bills"), true))
         .get(Patience.SECONDS, TimeUnit.SECONDS);
     awaitCommit();
   }

@@ -123,8 +123,8 @@ class RequestCommandTest {
         .containsExactly(
             new CopyRequest.Add(List.of("a", "b_*")),
             new CopyRequest.Remove(List.of("a")),
-            new CopyRequest.Again(List.of(), false),
-            new CopyRequest.Again(List.of("orders"), false),
+            new CopyRequest.Again(List.of(), true),
+            new CopyRequest.Again(List.of("orders"), true),
             new CopyRequest.Pause(List.of("orders", "users")),
             new CopyRequest.Resume(List.of()));
     assertThat(text(out).lines())
