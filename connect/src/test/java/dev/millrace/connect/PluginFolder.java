@@ -2,7 +2,10 @@ package dev.millrace.connect;
 
 import com.mongodb.ConnectionString;
 import com.mongodb.client.MongoClient;
+import dev.millrace.engine.supervisor.Supervisor;
 import dev.millrace.model.Change;
+import dev.millrace.source.Source;
+import dev.millrace.source.mongo.MongoSourceOpener;
 import dev.millrace.targets.kafka.ChangeRecords;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -24,6 +27,9 @@ final class PluginFolder {
       List.of(
           MillraceSourceConnector.class,
           ChangeRecords.class,
+          Supervisor.class,
+          MongoSourceOpener.class,
+          Source.class,
           Change.class,
           MongoClient.class,
           ConnectionString.class,
