@@ -20,6 +20,7 @@ import dev.millrace.config.ConfigReader;
 import dev.millrace.config.ConfigResult;
 import dev.millrace.config.HttpConfig;
 import dev.millrace.lab.Lab;
+import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.Ports;
 import dev.millrace.lab.TcpProxy;
 import dev.millrace.settings.Secret;
@@ -42,7 +43,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.bson.Document;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,6 +59,9 @@ class VerdictTest {
   private static final String ACCEPT = "ALTER TABLE orders DROP CONSTRAINT c";
   private static final String DAMAGE = "UPDATE orders SET total = 999 WHERE total = 7";
 
+  /** If other tests had filled the oplog, the verdict would rightly warn of that instead. */
+  private static MongoServers mongo;
+
   private final String database = Lab.freshName("verdict");
   private final int port = Ports.free();
   private final TcpProxy link = TcpProxy.to("127.0.0.1", Lab.postgres().port());
@@ -65,6 +71,16 @@ class VerdictTest {
   private int visits;
 
   @TempDir Path folder;
+
+  @BeforeAll
+  static void startMongo() {
+    mongo = MongoServers.builder().start();
+  }
+
+  @AfterAll
+  static void stopMongo() {
+    mongo.close();
+  }
 
   /** A kind of trouble, with the words that must name it. */
   @SuppressWarnings("ImmutableEnumChecker") // The actions have no state.
@@ -210,11 +226,11 @@ class VerdictTest {
     Files.writeString(
         file(),
         "{http: {port: %d, token: t}, pipelines: [{name: shop, source: {uri: '%s'}, %s sink: {type: postgres, %s url: '%s'}}]}"
-            .formatted(port, Lab.mongo().uri(database), ofPipeline, ofSink, url));
+            .formatted(port, mongo.uri(database), ofPipeline, ofSink, url));
   }
 
   private MongoCollection<Document> collection(String name) {
-    return Lab.mongo().client().getDatabase(database).getCollection(name);
+    return mongo.client().getDatabase(database).getCollection(name);
   }
 
   private void setTotal(int id, Object total) {
