@@ -111,7 +111,7 @@ public final class MissingValues {
     Optional.ofNullable(rows.remove(from)).ifPresent(it -> rows.put(to, it));
   }
 
-  /** Returns one sum for each field's path, whatever the causes. */
+  /** Adds up the counts of each path, because one field can lack values for several causes. */
   public static Map<String, Long> byField(Map<MissingField, Long> counts) {
     Map<String, Long> sums = new TreeMap<>();
     counts.forEach((field, count) -> sums.merge(field.path(), count, Long::sum));

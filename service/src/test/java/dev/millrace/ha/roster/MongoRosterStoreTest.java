@@ -49,7 +49,7 @@ class MongoRosterStoreTest {
     }
   }
 
-  /** A second group in place of the first would have all of them elect anew. */
+  /** If a repeated write replaced the group, all instances would hold a new election. */
   @ParameterizedTest
   @EnumSource
   void formsAClusterOnceWhateverBecomesOfAWrite(MongoFault fault) {

@@ -25,7 +25,7 @@ public final class LackingFields {
 
   private LackingFields() {}
 
-  /** The paths are as MongoDB writes them, such as {@code items.price}. */
+  /** Returns the fields that the row lacks. Each path has dots, such as {@code items.price}. */
   public static Set<MissingField> of(Document row, TableForm form) {
     Set<MissingField> paths = new TreeSet<>();
     if (row.isMisfit()) {

@@ -109,7 +109,6 @@ public final class StateTopic {
       return new State(term, Optional.of(next), holder, catalog, false);
     }
 
-    /** Returns this state with another term and holder. */
     public State in(Term next, Optional<Holder> nextHolder) {
       return new State(next, checkpoint, nextHolder, catalog, isLost);
     }
