@@ -534,6 +534,8 @@
               <onlyModified>true</onlyModified>
               <excludes>
                 <exclude>*.internal</exclude>
+                <exclude>dev.millrace.sink.Sink</exclude>
+                <exclude>dev.millrace.sink.SinkDefaults</exclude>
                 <!-- Only an override is gone. TableTarget still inherits the method from Target. -->
                 <exclude>dev.millrace.writer.TableTarget#foreignRows(java.lang.String,java.util.Set,java.util.Set)</exclude>
               </excludes>

@@ -63,6 +63,7 @@ class ArchitectureTest {
           .resideInAnyPackage(
               "dev.millrace.source",
               "dev.millrace.sink",
+              "dev.millrace.sink.batch",
               "dev.millrace.checkpoint",
               "dev.millrace.ha")
           .should()
@@ -71,6 +72,7 @@ class ArchitectureTest {
               "dev.millrace.model..",
               "dev.millrace.source",
               "dev.millrace.sink",
+              "dev.millrace.sink.batch",
               "dev.millrace.checkpoint",
               "dev.millrace.ha",
               "java..",

@@ -1,6 +1,7 @@
 package dev.millrace.sink;
 
 import dev.millrace.model.Checkpoint;
+import dev.millrace.sink.batch.Delivery;
 import java.time.Duration;
 
 /**

@@ -4,6 +4,8 @@ import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Term;
+import dev.millrace.sink.batch.Delivery;
+import dev.millrace.sink.batch.Parcel;
 import java.util.Iterator;
 import java.util.Optional;
 

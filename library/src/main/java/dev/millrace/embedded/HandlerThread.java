@@ -5,7 +5,7 @@ import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
-import dev.millrace.sink.WrittenBeside;
+import dev.millrace.sink.batch.WrittenBeside;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -125,7 +125,7 @@ final class HandlerThread implements AutoCloseable {
         }));
   }
 
-  /** Waits for the result, with the contract of {@link dev.millrace.sink.Delivery#await}. */
+  /** Waits for the result, with the contract of {@link dev.millrace.sink.batch.Delivery#await}. */
   static <T> T await(Future<T> result) {
     return WrittenBeside.await(result, "the handler of the changes", HandlerThread::closed);
   }

@@ -1,8 +1,8 @@
 package dev.millrace.bench.contenders;
 
 import dev.millrace.bench.setup.Lags;
-import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.batch.Parcel;
 import dev.millrace.testing.Forwarding;
 import org.junit.jupiter.api.Test;
 

@@ -10,8 +10,8 @@ import dev.millrace.model.Change;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.RawValue;
-import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.batch.Parcel;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 

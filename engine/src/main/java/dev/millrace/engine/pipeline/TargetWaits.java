@@ -2,8 +2,8 @@ package dev.millrace.engine.pipeline;
 
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
-import dev.millrace.sink.Delivery;
-import dev.millrace.sink.Parcel;
+import dev.millrace.sink.batch.Delivery;
+import dev.millrace.sink.batch.Parcel;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;

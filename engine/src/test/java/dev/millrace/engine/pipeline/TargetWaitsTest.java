@@ -1,8 +1,8 @@
 package dev.millrace.engine.pipeline;
 
 import dev.millrace.checkpoint.CheckpointStore;
-import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.batch.Parcel;
 import dev.millrace.testing.Forwarding;
 import org.junit.jupiter.api.Test;
 

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Term;
-import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.sink.internal.RecoveringSink;
 import java.time.Duration;

@@ -8,7 +8,7 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.RawValue;
 import dev.millrace.model.Term;
-import dev.millrace.sink.Parcel;
+import dev.millrace.sink.batch.Parcel;
 import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.ColumnRules;
 import dev.millrace.table.ColumnType;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.model.Change;
 import dev.millrace.model.Namespace;
-import dev.millrace.sink.Parcel;
+import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sql.batch.TableLimitBatch;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.DeclaredTypes;

@@ -11,7 +11,7 @@ import dev.millrace.model.Change;
 import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
-import dev.millrace.sink.Parcel;
+import dev.millrace.sink.batch.Parcel;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;

@@ -10,7 +10,7 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.Generation;
 import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
-import dev.millrace.sink.Parcel;
+import dev.millrace.sink.batch.Parcel;
 import dev.millrace.table.TableOptions;
 import dev.millrace.testing.SnapshotMarkers;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.millrace.writer.batch;
 
 import dev.millrace.model.MillraceException;
-import dev.millrace.sink.WrittenBeside;
+import dev.millrace.sink.batch.WrittenBeside;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;

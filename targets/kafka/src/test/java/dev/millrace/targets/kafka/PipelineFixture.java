@@ -15,7 +15,7 @@ import dev.millrace.model.Generation;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
-import dev.millrace.sink.Parcel;
+import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.internal.sweep.SweepCheck;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.kafka.settings.Compression;

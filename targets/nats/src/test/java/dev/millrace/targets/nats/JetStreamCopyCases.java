@@ -16,7 +16,7 @@ import dev.millrace.model.Operation;
 import dev.millrace.model.RawValue;
 import dev.millrace.model.Reason;
 import dev.millrace.model.Term;
-import dev.millrace.sink.Parcel;
+import dev.millrace.sink.batch.Parcel;
 import dev.millrace.targets.nats.stream.LeftoverRange;
 import dev.millrace.targets.nats.stream.StreamMark;
 import dev.millrace.testing.Changes;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.lab.Version;
 import dev.millrace.model.Change;
 import dev.millrace.model.CommitPoint;
-import dev.millrace.sink.Delivery;
+import dev.millrace.sink.batch.Delivery;
 import dev.millrace.targets.nats.message.MessageIds;
 import dev.millrace.testing.GuardsData;
 import java.util.ArrayList;

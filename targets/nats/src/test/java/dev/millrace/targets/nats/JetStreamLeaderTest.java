@@ -8,7 +8,7 @@ import dev.millrace.lab.NatsServer;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Term;
 import dev.millrace.settings.Secret;
-import dev.millrace.sink.Delivery;
+import dev.millrace.sink.batch.Delivery;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Patience;

@@ -7,7 +7,7 @@ import dev.millrace.model.Change;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
-import dev.millrace.sink.Parcel;
+import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sql.ColumnSetup;
 import dev.millrace.testing.Repeats;
 import dev.millrace.testing.SnapshotMarkers;

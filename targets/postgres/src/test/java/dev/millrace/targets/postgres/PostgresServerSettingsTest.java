@@ -4,7 +4,7 @@ import static dev.millrace.sql.ColumnSetup.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.model.Namespace;
-import dev.millrace.sink.Parcel;
+import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sql.ColumnFixture;
 import dev.millrace.sql.FreshDatabase;
 import dev.millrace.sql.database.Queries;

@@ -2,8 +2,8 @@ package dev.millrace.sql.batch;
 
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
-import dev.millrace.sink.Delivery;
-import dev.millrace.sink.Parcel;
+import dev.millrace.sink.batch.Delivery;
+import dev.millrace.sink.batch.Parcel;
 
 /** A batch that adds one rule to another batch, and leaves all else to it. */
 abstract class ForwardingBatch implements Parcel {

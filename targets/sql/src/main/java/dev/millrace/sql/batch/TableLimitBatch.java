@@ -2,7 +2,7 @@ package dev.millrace.sql.batch;
 
 import dev.millrace.model.Change;
 import dev.millrace.model.Namespace;
-import dev.millrace.sink.Parcel;
+import dev.millrace.sink.batch.Parcel;
 import dev.millrace.table.ColumnRules;
 import dev.millrace.table.FieldRules;
 import java.util.HashSet;

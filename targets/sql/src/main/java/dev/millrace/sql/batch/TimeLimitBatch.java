@@ -1,6 +1,6 @@
 package dev.millrace.sql.batch;
 
-import dev.millrace.sink.Parcel;
+import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.internal.BatchLimit;
 import java.util.function.Function;
 import java.util.function.IntSupplier;

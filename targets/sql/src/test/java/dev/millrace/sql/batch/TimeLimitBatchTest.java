@@ -1,6 +1,6 @@
 package dev.millrace.sql.batch;
 
-import dev.millrace.sink.Parcel;
+import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.testing.Forwarding;
 import org.junit.jupiter.api.Test;

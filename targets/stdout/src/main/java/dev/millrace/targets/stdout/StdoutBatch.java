@@ -9,8 +9,8 @@ import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Failure;
-import dev.millrace.sink.Delivery;
-import dev.millrace.sink.Parcel;
+import dev.millrace.sink.batch.Delivery;
+import dev.millrace.sink.batch.Parcel;
 import java.util.function.Consumer;
 
 /** A batch for standard output: collects changes as lines of JSON. */

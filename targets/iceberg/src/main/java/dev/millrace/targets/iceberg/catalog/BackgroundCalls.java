@@ -1,7 +1,7 @@
 package dev.millrace.targets.iceberg.catalog;
 
 import dev.millrace.internal.log.LogContext;
-import dev.millrace.sink.WrittenBeside;
+import dev.millrace.sink.batch.WrittenBeside;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

@@ -2,8 +2,8 @@ package dev.millrace.targets.kafka.write;
 
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
-import dev.millrace.sink.CountingParcel;
-import dev.millrace.sink.Delivery;
+import dev.millrace.sink.batch.CountingParcel;
+import dev.millrace.sink.batch.Delivery;
 import dev.millrace.targets.kafka.records.DeadLetteringConverter;
 import dev.millrace.targets.kafka.records.Outgoing;
 import java.util.ArrayList;

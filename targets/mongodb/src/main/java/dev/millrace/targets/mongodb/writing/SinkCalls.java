@@ -2,7 +2,7 @@ package dev.millrace.targets.mongodb.writing;
 
 import dev.millrace.internal.log.LogContext;
 import dev.millrace.model.Checkpoint;
-import dev.millrace.sink.Delivery;
+import dev.millrace.sink.batch.Delivery;
 import dev.millrace.targets.mongodb.client.TargetClient;
 import dev.millrace.writer.batch.WritingThread;
 import java.util.concurrent.Executors;

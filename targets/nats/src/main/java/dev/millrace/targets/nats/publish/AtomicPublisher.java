@@ -2,7 +2,7 @@ package dev.millrace.targets.nats.publish;
 
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Failure;
-import dev.millrace.sink.Delivery;
+import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.internal.Escalation.Attempts;
 import dev.millrace.sink.internal.Escalation.Cure;
 import dev.millrace.targets.nats.connection.NatsErrors;

@@ -1,7 +1,7 @@
 package dev.millrace.targets.nats.publish;
 
 import dev.millrace.model.Term;
-import dev.millrace.sink.Delivery;
+import dev.millrace.sink.batch.Delivery;
 import dev.millrace.targets.nats.connection.NatsErrors;
 import dev.millrace.targets.nats.connection.NatsSession;
 import dev.millrace.targets.nats.connection.Reply;

@@ -1,6 +1,6 @@
 package dev.millrace.targets.nats.publish;
 
-import dev.millrace.sink.Delivery;
+import dev.millrace.sink.batch.Delivery;
 import dev.millrace.targets.nats.message.OutgoingMessage;
 import dev.millrace.targets.nats.stream.StreamAdmin;
 import java.util.List;

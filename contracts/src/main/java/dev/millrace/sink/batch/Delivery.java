@@ -1,4 +1,4 @@
-package dev.millrace.sink;
+package dev.millrace.sink.batch;
 
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.MillraceException;
@@ -13,7 +13,7 @@ public interface Delivery {
    * @return the checkpoint of the batch, in which the sink may set {@code Checkpoint.mark}: a text
    *     of its own that it gets back at the next start
    * @throws MillraceException if the batch was not stored, or the outcome is unknown. The engine
-   *     never sends it again, but resumes from the result of {@link Sink#fence}.
+   *     never sends it again, but resumes from the result of {@code Sink.fence}.
    */
   Checkpoint await();
 }

@@ -1,4 +1,4 @@
-package dev.millrace.sink;
+package dev.millrace.sink.batch;
 
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;

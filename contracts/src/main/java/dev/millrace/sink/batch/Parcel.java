@@ -1,4 +1,4 @@
-package dev.millrace.sink;
+package dev.millrace.sink.batch;
 
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
@@ -58,9 +58,9 @@ public interface Parcel {
   default void sendAhead() {}
 
   /**
-   * Starts writing the batch. The previous batch is already stored. A sink that {@linkplain
-   * Sink#keepsCheckpoint keeps the checkpoint} stores {@code through}, the checkpoint after this
-   * batch, atomically with the changes. It must store the checkpoint even if the batch is empty.
+   * Starts writing the batch. The previous batch is already stored. A sink that keeps the
+   * checkpoint stores {@code through}, the checkpoint after this batch, atomically with the
+   * changes. It must store the checkpoint even if the batch is empty.
    *
    * @throws MillraceException for the same failures as {@link Delivery#await}
    */
