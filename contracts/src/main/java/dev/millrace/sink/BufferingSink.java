@@ -35,10 +35,4 @@ public interface BufferingSink extends Sink {
    * @throws dev.millrace.model.MillraceException for the same failures as {@link Delivery#await}
    */
   Checkpoint commit();
-
-  /** Returns true, because {@code commit} stores the checkpoint in the target, with the data. */
-  @Override
-  default boolean keepsCheckpoint() {
-    return true;
-  }
 }

@@ -36,11 +36,8 @@ public interface Sink extends SinkDefaults, AutoCloseable {
    */
   Optional<Checkpoint> fence(Term term, Optional<Checkpoint> stored);
 
-  /**
-   * Whether the target stores each batch and its checkpoint atomically. If not, the last batches
-   * can arrive again after a crash.
-   */
-  boolean keepsCheckpoint();
+  /** The sink's constants. Thread-safe. */
+  SinkTraits traits();
 
   /** Returns an empty batch. The engine fills it while the previous batch is in flight. */
   Parcel newParcel();
@@ -51,15 +48,6 @@ public interface Sink extends SinkDefaults, AutoCloseable {
    */
   @Override
   void close();
-
-  /**
-   * Whether the sink moves a collection's rows to the new name when it gets {@link Change.Renamed}.
-   * If not, the engine takes a snapshot of the renamed collection. Called once, after {@link
-   * #fence}.
-   */
-  default boolean movesRenamed() {
-    return keepsCheckpoint();
-  }
 
   /**
    * Runs the sink's start-up code without writing or fencing. A follower (a standby instance) calls

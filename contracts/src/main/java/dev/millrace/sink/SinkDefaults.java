@@ -6,7 +6,6 @@ import dev.millrace.model.Finding;
 import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Reason;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -44,40 +43,6 @@ public interface SinkDefaults {
   }
 
   /**
-   * Whether consumers depend on the order of different documents, as those of an outbox do. The
-   * stream then waits for snapshots, which read each collection in the order of {@code _id}. A
-   * snapshot document may already reflect a change whose event is delivered after it.
-   */
-  default boolean needsOrderedSnapshots() {
-    return false;
-  }
-
-  /**
-   * With {@link #needsOrderedSnapshots}: whether the stream also waits for a snapshot that follows
-   * earlier records, as after a rename. If not, an update can precede its document, but never takes
-   * its place.
-   */
-  default boolean awaitsLaterSnapshots() {
-    return true;
-  }
-
-  /**
-   * Whether every snapshot begins with {@link Change.Reset} and ends with {@link Change.Swept}. If
-   * false, only a snapshot that replaces existing rows does.
-   */
-  default boolean needsSnapshotMarkers() {
-    return false;
-  }
-
-  /**
-   * Whether a snapshot without documents ends with {@link Change.Created}, so that the sink can
-   * create a table. Otherwise the sink may never learn of an empty collection.
-   */
-  default boolean needsEmptyCollections() {
-    return false;
-  }
-
-  /**
    * Whether the sink needs a batch even if it is empty, to store the checkpoint again or to report
    * an error. Called at least once a second while no batch is in flight. Must not block.
    */
@@ -85,27 +50,8 @@ public interface SinkDefaults {
     return false;
   }
 
-  /**
-   * How long after a batch the engine collects changes for the next one, because small batches are
-   * costly for the target. A full batch, a snapshot, a commit point or a stop ends the wait. Such a
-   * target also gets fewer commit points during a backlog. Called once, after {@link Sink#fence}.
-   */
-  default Duration batchInterval() {
-    return Duration.ZERO;
-  }
-
   /** Whether rows stay when their collection is dropped. Snapshots then keep them too. */
   default boolean keepsDropped() {
-    return false;
-  }
-
-  /**
-   * Whether the sink obeys {@link Change.Reset#keepsRows} and {@link Change.Swept#keepsRows}. These
-   * flags forbid removing rows whose documents no longer exist. If the sink does not obey them, the
-   * engine sends neither {@code Reset} nor {@code Swept} for a snapshot that must keep such rows.
-   * The exception is the {@code Reset} that ends a suspension (see {@link #suspended}).
-   */
-  default boolean handlesKeptRows() {
     return false;
   }
 

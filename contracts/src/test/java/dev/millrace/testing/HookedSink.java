@@ -10,6 +10,7 @@ import dev.millrace.owner.OwnerStore;
 import dev.millrace.owner.OwningSink;
 import dev.millrace.owner.TableGuard;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.internal.sweep.SweepCheck;
@@ -33,13 +34,8 @@ record HookedSink(Hooks hooks, Sink inner) implements Sink, SweepingSink, Owning
   }
 
   @Override
-  public boolean keepsCheckpoint() {
-    return inner.keepsCheckpoint();
-  }
-
-  @Override
-  public boolean movesRenamed() {
-    return inner.movesRenamed();
+  public SinkTraits traits() {
+    return inner.traits();
   }
 
   @Override
@@ -50,16 +46,6 @@ record HookedSink(Hooks hooks, Sink inner) implements Sink, SweepingSink, Owning
   @Override
   public boolean copiesBeside(Namespace namespace) {
     return hooks.isBesideAnyway() || inner.copiesBeside(namespace);
-  }
-
-  @Override
-  public boolean needsEmptyCollections() {
-    return inner.needsEmptyCollections();
-  }
-
-  @Override
-  public boolean needsSnapshotMarkers() {
-    return inner.needsSnapshotMarkers();
   }
 
   @Override
@@ -85,11 +71,6 @@ record HookedSink(Hooks hooks, Sink inner) implements Sink, SweepingSink, Owning
   @Override
   public boolean keepsDropped() {
     return inner.keepsDropped();
-  }
-
-  @Override
-  public boolean handlesKeptRows() {
-    return inner.handlesKeptRows();
   }
 
   @Override

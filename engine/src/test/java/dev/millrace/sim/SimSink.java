@@ -1,5 +1,14 @@
 package dev.millrace.sim;
 
+import static dev.millrace.sink.SinkTraits.Flag.HANDLES_KEPT_ROWS;
+import static dev.millrace.sink.SinkTraits.Flag.KEEPS_CHECKPOINT;
+import static dev.millrace.sink.SinkTraits.Flag.MOVES_RENAMED;
+import static dev.millrace.sink.SinkTraits.Flag.NEEDS_EMPTY_COLLECTIONS;
+import static dev.millrace.sink.SinkTraits.Flag.NEEDS_ORDERED_SNAPSHOTS;
+import static dev.millrace.sink.SinkTraits.Flag.NEEDS_SNAPSHOT_MARKERS;
+import static dev.millrace.sink.SinkTraits.Flag.STREAMS_DURING_LATER_SNAPSHOTS;
+import static dev.millrace.sink.SinkTraits.Flag.SWEEPS;
+
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
@@ -10,6 +19,7 @@ import dev.millrace.model.Term;
 import dev.millrace.sim.SimSinkServer.Request;
 import dev.millrace.sink.BufferingSink;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.internal.sweep.SweepCheck;
@@ -82,33 +92,22 @@ class SimSink implements Sink, SweepingSink {
   }
 
   @Override
-  public boolean keepsCheckpoint() {
-    return world.kind.keepsCheckpoint;
-  }
-
-  @Override
-  public boolean awaitsLaterSnapshots() {
-    return !world.has(Variation.STREAMS_DURING_LATER_SNAPSHOTS);
-  }
-
-  @Override
-  public boolean needsOrderedSnapshots() {
-    return world.has(Variation.ORDERED_SNAPSHOTS);
+  public SinkTraits traits() {
+    return SinkTraits.NONE
+        .with(SWEEPS)
+        .withIf(world.kind.keepsCheckpoint, KEEPS_CHECKPOINT)
+        .withIf(world.kind.keepsCheckpoint && !world.has(Variation.COPIES_RENAMED), MOVES_RENAMED)
+        .withIf(world.has(Variation.HANDLES_KEPT_ROWS), HANDLES_KEPT_ROWS)
+        .withIf(world.has(Variation.SNAPSHOT_MARKERS), NEEDS_SNAPSHOT_MARKERS)
+        .withIf(world.has(Variation.EMPTY_COLLECTIONS), NEEDS_EMPTY_COLLECTIONS)
+        .withIf(world.has(Variation.ORDERED_SNAPSHOTS), NEEDS_ORDERED_SNAPSHOTS)
+        .withIf(world.has(Variation.STREAMS_DURING_LATER_SNAPSHOTS), STREAMS_DURING_LATER_SNAPSHOTS)
+        .withBatchInterval(Duration.ofMillis(world.has(Variation.BATCH_INTERVAL) ? 150 : 0));
   }
 
   @Override
   public boolean copiesBeside(Namespace namespace) {
     return !world.has(Variation.COPIES_FIRST);
-  }
-
-  @Override
-  public boolean needsSnapshotMarkers() {
-    return world.has(Variation.SNAPSHOT_MARKERS);
-  }
-
-  @Override
-  public boolean needsEmptyCollections() {
-    return world.has(Variation.EMPTY_COLLECTIONS);
   }
 
   @Override
@@ -119,28 +118,13 @@ class SimSink implements Sink, SweepingSink {
   }
 
   @Override
-  public Duration batchInterval() {
-    return Duration.ofMillis(world.has(Variation.BATCH_INTERVAL) ? 150 : 0);
-  }
-
-  @Override
   public boolean needsParcel() {
     return world.has(Variation.EMPTY_BATCHES) && world.random.nextInt(20) == 0;
   }
 
   @Override
-  public boolean movesRenamed() {
-    return keepsCheckpoint() && !world.has(Variation.COPIES_RENAMED);
-  }
-
-  @Override
   public boolean keepsDropped() {
     return world.has(Variation.KEEPS_DROPPED);
-  }
-
-  @Override
-  public boolean handlesKeptRows() {
-    return world.has(Variation.HANDLES_KEPT_ROWS);
   }
 
   @Override

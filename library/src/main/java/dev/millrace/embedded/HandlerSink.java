@@ -1,11 +1,16 @@
 package dev.millrace.embedded;
 
+import static dev.millrace.sink.SinkTraits.Flag.KEEPS_CHECKPOINT;
+import static dev.millrace.sink.SinkTraits.Flag.MOVES_RENAMED;
+import static dev.millrace.sink.SinkTraits.Flag.NEEDS_SNAPSHOT_MARKERS;
+
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.CountingParcel;
 import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
@@ -124,18 +129,15 @@ public final class HandlerSink implements Sink {
   }
 
   @Override
-  public boolean keepsCheckpoint() {
-    return handler.storesPositions();
+  public SinkTraits traits() {
+    return SinkTraits.NONE
+        .with(NEEDS_SNAPSHOT_MARKERS)
+        .withIf(handler.storesPositions(), KEEPS_CHECKPOINT, MOVES_RENAMED);
   }
 
   @Override
   public Set<Namespace> collections() {
     return collections.get();
-  }
-
-  @Override
-  public boolean needsSnapshotMarkers() {
-    return true;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.millrace.testing;
 
+import static dev.millrace.sink.SinkTraits.Flag.KEEPS_CHECKPOINT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.model.Change;
@@ -67,7 +68,7 @@ public abstract class ProgressContractTest extends SinkFixture {
   /** The engine goes by its word: where it says so, commit points wait for no other store. */
   @Test
   void reportsWhetherItStoresTheCheckpoint() {
-    assertThat(started().keepsCheckpoint()).isEqualTo(has(Trait.KEEPS_POSITION));
+    assertThat(started().traits().has(KEEPS_CHECKPOINT)).isEqualTo(has(Trait.KEEPS_POSITION));
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.millrace.testing;
 
+import static dev.millrace.sink.SinkTraits.Flag.SWEEPS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 public abstract class SecondOpinionContractTest extends SweepContractTest {
   private Sink startedWith(SourceIds documents) {
     Sink sink = open();
-    assumeTrue(sink instanceof SweepingSink, "the sink declines a second opinion on its sweeps");
+    assumeTrue(sink.traits().has(SWEEPS), "the sink declines a second opinion on its sweeps");
     ((SweepingSink) sink).checkSweepsWith(documents.secondOpinion());
     sink.fence(FIRST, Optional.empty());
     return sink;

@@ -1,5 +1,6 @@
 package dev.millrace.testing;
 
+import static dev.millrace.sink.SinkTraits.Flag.HANDLES_KEPT_ROWS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -215,7 +216,7 @@ public abstract class SinkContractTest extends ParcelContractTest {
   @Test
   void keepsTheRowsOfAnArchiveThatARenameReplaces() {
     Sink sink = started();
-    assumeTrue(sink.handlesKeptRows(), "the sink declines kept rows");
+    assumeTrue(sink.traits().has(HANDLES_KEPT_ROWS), "the sink declines kept rows");
     deliver(sink, FIRST, source.insert(ORDERS, doc(1, "a")), source.insert(ITEMS, doc(2, "old")));
     deliver(sink, FIRST, new Change.Renamed(source.rename(ORDERS, ITEMS).event(), ITEMS, true));
     assertHolds(ORDERS);

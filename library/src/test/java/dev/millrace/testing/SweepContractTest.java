@@ -1,5 +1,6 @@
 package dev.millrace.testing;
 
+import static dev.millrace.sink.SinkTraits.Flag.HANDLES_KEPT_ROWS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -73,11 +74,11 @@ public abstract class SweepContractTest extends CopyContractTest {
     deliverCopy(
         sink, COPYING, source.insert(ORDERS, doc(1, "a")), source.insert(ORDERS, doc(2, "a")));
     Generation next = source.generation();
-    if (sink.handlesKeptRows()) {
+    if (sink.traits().has(HANDLES_KEPT_ROWS)) {
       deliverCopy(sink, COPYING, new Change.Reset(ORDERS, next, true));
     }
     deliverCopy(sink, COPYING, source.read(ORDERS, doc(1, "b"), next));
-    if (sink.handlesKeptRows()) {
+    if (sink.traits().has(HANDLES_KEPT_ROWS)) {
       deliverCopy(sink, COPYING, new Change.Swept(ORDERS, next, true));
     }
     assertHolds(ORDERS, doc(1, "b"), doc(2, "a"));

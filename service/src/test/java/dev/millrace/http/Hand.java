@@ -13,6 +13,7 @@ import dev.millrace.model.Operation;
 import dev.millrace.model.Position;
 import dev.millrace.model.Term;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
 import dev.millrace.source.CopyPlan;
@@ -147,8 +148,8 @@ final class Hand {
     }
 
     @Override
-    public boolean keepsCheckpoint() {
-      return false;
+    public SinkTraits traits() {
+      return SinkTraits.NONE;
     }
 
     @Override

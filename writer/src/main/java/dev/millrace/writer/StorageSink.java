@@ -1,5 +1,7 @@
 package dev.millrace.writer;
 
+import static dev.millrace.sink.SinkTraits.Flag.NEEDS_EMPTY_COLLECTIONS;
+
 import dev.millrace.checkpoint.internal.PositionKeeper;
 import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.deadletters.RetriedDocuments;
@@ -14,6 +16,7 @@ import dev.millrace.model.Term;
 import dev.millrace.owner.FilledTable;
 import dev.millrace.owner.OwnerStore;
 import dev.millrace.owner.Owners;
+import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.internal.Escalation;
@@ -29,7 +32,6 @@ import dev.millrace.writer.batch.WritingThread;
 import dev.millrace.writer.internal.ThreadBoundOwners;
 import dev.millrace.writer.storage.StorageCalls;
 import dev.millrace.writer.storage.TableStorage;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,6 +62,7 @@ final class StorageSink extends TableWriter implements TimedSink {
   /** The settings for converting documents to rows. */
   private final TableParcel.Form form;
 
+  private final SinkTraits traits;
   private final WritingThread thread;
   private final RetriedDocuments retries = new RetriedDocuments();
   private final JsonBuffer json = new JsonBuffer();
@@ -85,6 +88,8 @@ final class StorageSink extends TableWriter implements TimedSink {
     this.form = form;
     this.pipeline = pipeline;
     this.positions = positions;
+    this.traits =
+        OF_TABLES.with(NEEDS_EMPTY_COLLECTIONS).withBatchInterval(storage.batchInterval());
     this.calls = new StorageCalls(storage, new Escalation());
     this.tables = new StorageTables(calls, options, pipeline, positions);
     this.thread =
@@ -178,13 +183,8 @@ final class StorageSink extends TableWriter implements TimedSink {
   }
 
   @Override
-  public Duration batchInterval() {
-    return storage.batchInterval();
-  }
-
-  @Override
-  public boolean keepsCheckpoint() {
-    return false;
+  public SinkTraits traits() {
+    return traits;
   }
 
   @Override

@@ -1,5 +1,8 @@
 package dev.millrace.bench.contenders;
 
+import static dev.millrace.sink.SinkTraits.Flag.KEEPS_CHECKPOINT;
+import static dev.millrace.sink.SinkTraits.Flag.MOVES_RENAMED;
+
 import dev.millrace.json.EventJson;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.JsonMode;
@@ -9,6 +12,7 @@ import dev.millrace.model.Event;
 import dev.millrace.model.RawValue;
 import dev.millrace.model.Term;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
 import java.util.Optional;
@@ -49,10 +53,10 @@ final class NullSink implements Sink {
     return stored;
   }
 
-  /** True as for real targets, so that a snapshot does not wait for the checkpoint store. */
+  /** As for real targets, so that a snapshot does not wait for the checkpoint store. */
   @Override
-  public boolean keepsCheckpoint() {
-    return true;
+  public SinkTraits traits() {
+    return SinkTraits.NONE.with(KEEPS_CHECKPOINT, MOVES_RENAMED);
   }
 
   @Override

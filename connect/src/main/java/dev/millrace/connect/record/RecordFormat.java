@@ -37,13 +37,13 @@ public interface RecordFormat {
 
   /**
    * Whether snapshots must keep the order of documents; see {@link
-   * dev.millrace.sink.Sink#needsOrderedSnapshots}.
+   * dev.millrace.sink.SinkTraits.Flag#NEEDS_ORDERED_SNAPSHOTS}.
    */
   default boolean needsOrderedSnapshots() {
     return false;
   }
 
-  /** See {@link dev.millrace.sink.Sink#awaitsLaterSnapshots}. */
+  /** The opposite of {@link dev.millrace.sink.SinkTraits.Flag#STREAMS_DURING_LATER_SNAPSHOTS}. */
   default boolean awaitsLaterSnapshots() {
     return true;
   }

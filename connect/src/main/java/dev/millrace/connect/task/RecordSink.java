@@ -1,5 +1,9 @@
 package dev.millrace.connect.task;
 
+import static dev.millrace.sink.SinkTraits.Flag.KEEPS_CHECKPOINT;
+import static dev.millrace.sink.SinkTraits.Flag.NEEDS_ORDERED_SNAPSHOTS;
+import static dev.millrace.sink.SinkTraits.Flag.STREAMS_DURING_LATER_SNAPSHOTS;
+
 import dev.millrace.connect.offsets.Resumption;
 import dev.millrace.connect.record.OutgoingRecord;
 import dev.millrace.connect.record.RecordFormat;
@@ -8,6 +12,7 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.CountingParcel;
 import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
@@ -47,9 +52,13 @@ final class RecordSink implements Sink {
     return stored;
   }
 
+  /** A renamed collection gets another topic, so the sink cannot move it. */
   @Override
-  public boolean keepsCheckpoint() {
-    return true;
+  public SinkTraits traits() {
+    return SinkTraits.NONE
+        .with(KEEPS_CHECKPOINT)
+        .withIf(format.needsOrderedSnapshots(), NEEDS_ORDERED_SNAPSHOTS)
+        .withIf(!format.awaitsLaterSnapshots(), STREAMS_DURING_LATER_SNAPSHOTS);
   }
 
   /**
@@ -60,22 +69,6 @@ final class RecordSink implements Sink {
   @Override
   public Set<Namespace> collections() {
     return resumption.get().snapshotRequests();
-  }
-
-  /** A renamed collection gets another topic, so it needs a snapshot. */
-  @Override
-  public boolean movesRenamed() {
-    return false;
-  }
-
-  @Override
-  public boolean needsOrderedSnapshots() {
-    return format.needsOrderedSnapshots();
-  }
-
-  @Override
-  public boolean awaitsLaterSnapshots() {
-    return format.awaitsLaterSnapshots();
   }
 
   @Override

@@ -85,7 +85,7 @@ final class BatchFiller {
     this.sender = sender;
     this.transactionBytes = plan.transactionBytes();
     this.memory = plan.memory();
-    this.pace = new BatchPace(sink.batchInterval(), nanoClock);
+    this.pace = new BatchPace(sink.traits().batchInterval(), nanoClock);
     this.filling = sink.newParcel();
   }
 

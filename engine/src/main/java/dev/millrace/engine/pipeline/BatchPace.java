@@ -7,7 +7,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Decides how long a small batch waits for more changes, in a target that has a {@link
- * dev.millrace.sink.Sink#batchInterval}. The first change after a quiet time does not wait.
+ * dev.millrace.sink.SinkTraits#batchInterval}. The first change after a quiet time does not wait.
  */
 final class BatchPace {
   private final long intervalNanos;

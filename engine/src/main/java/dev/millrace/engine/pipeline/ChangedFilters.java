@@ -1,5 +1,7 @@
 package dev.millrace.engine.pipeline;
 
+import static dev.millrace.sink.SinkTraits.Flag.SWEEPS;
+
 import dev.millrace.checkpoint.internal.scope.FilterFingerprints;
 import dev.millrace.checkpoint.internal.scope.StoredScope;
 import dev.millrace.engine.SettingChanges;
@@ -10,7 +12,6 @@ import dev.millrace.model.LastingSetting;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.internal.FilterCheck;
 import dev.millrace.sink.Sink;
-import dev.millrace.sink.internal.sweep.SweepingSink;
 import dev.millrace.source.CopySource;
 import java.util.HashMap;
 import java.util.List;
@@ -35,7 +36,7 @@ final class ChangedFilters {
       List<LastingSetting> settings,
       Sink sink,
       @Nullable CopySource source) {
-    if (source == null || !(sink instanceof SweepingSink)) {
+    if (source == null || !sink.traits().has(SWEEPS)) {
       return decided;
     }
     boolean isGuarded =

@@ -1,5 +1,7 @@
 package dev.millrace.engine.pipeline;
 
+import static dev.millrace.sink.SinkTraits.Flag.KEEPS_CHECKPOINT;
+
 import dev.millrace.engine.pipeline.StartFacts.History;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.internal.Exactness;
@@ -24,7 +26,7 @@ final class ExactStart {
    * to the time at which its documents were read.
    */
   static boolean suits(Sink sink) {
-    return sink.keepsCheckpoint() && sink.newParcel().room() == Integer.MAX_VALUE;
+    return sink.traits().has(KEEPS_CHECKPOINT) && sink.newParcel().room() == Integer.MAX_VALUE;
   }
 
   /**

@@ -1,5 +1,7 @@
 package dev.millrace.engine.pipeline;
 
+import static dev.millrace.sink.SinkTraits.Flag.KEEPS_CHECKPOINT;
+
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Begun;
 import dev.millrace.checkpoint.CheckpointStore.Owner;
@@ -197,7 +199,7 @@ final class LeadershipTerm {
         throw new MillraceException(new Failure.PositionLost(lost.code(), lost.message()), e);
       }
       if (e.failure() instanceof Failure.Fenced
-          && sink.keepsCheckpoint()
+          && sink.traits().has(KEEPS_CHECKPOINT)
           && hasOnlyOlderTerm(store, mine)) {
         throw startInNewTerm("the stored resume position is older than the start of this pipeline");
       }

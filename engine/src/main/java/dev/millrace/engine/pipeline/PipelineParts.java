@@ -6,7 +6,7 @@ import dev.millrace.engine.snapshot.DurableState;
 import dev.millrace.engine.snapshot.ReadRequests;
 import dev.millrace.engine.snapshot.ReplayStream;
 import dev.millrace.engine.snapshot.Sequencer;
-import dev.millrace.engine.snapshot.SinkTraits;
+import dev.millrace.engine.snapshot.SinkFacts;
 import dev.millrace.engine.snapshot.SnapshotContext;
 import dev.millrace.engine.snapshot.SnapshotCoordinator;
 import dev.millrace.engine.snapshot.SnapshotLog;
@@ -55,7 +55,7 @@ record PipelineParts(
     try {
       PipelineStart opened =
           PipelineStart.open(plan, leadershipTerm, metrics, beginning, resources);
-      SinkTraits sink = new SinkTraits(opened.sink(), plan.operations());
+      SinkFacts sink = new SinkFacts(opened.sink(), plan.operations());
       SnapshotContext context =
           SnapshotContext.of(plan.copy(), plan.memory(), opened.start(), sink, rules, nanoClock);
       return connect(plan, opened, context, metrics, resources);

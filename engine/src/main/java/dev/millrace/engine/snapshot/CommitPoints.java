@@ -1,5 +1,7 @@
 package dev.millrace.engine.snapshot;
 
+import static dev.millrace.sink.SinkTraits.Flag.KEEPS_CHECKPOINT;
+
 import dev.millrace.model.Change;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy.Status;
@@ -67,7 +69,7 @@ final class CommitPoints {
     this.durable = durable;
     this.intervalNanos = context.plan().commitEvery().toNanos();
     this.mayHaveUnknownPoint =
-        !context.sink().keepsCheckpoint() && progress.barrier() != ClusterTime.NONE;
+        !context.sink().has(KEEPS_CHECKPOINT) && progress.barrier() != ClusterTime.NONE;
   }
 
   /**
@@ -172,7 +174,7 @@ final class CommitPoints {
     if (!rules.mayCommit(progress.isAnyPending())) {
       return ClusterTime.NONE;
     }
-    return context.sink().keepsCheckpoint()
+    return context.sink().has(KEEPS_CHECKPOINT)
         ? rules.commitPoint(progress.state(), progress.state(), covered)
         : rules.commitPoint(progress.state(), durable.copy(), durable.covered());
   }
@@ -197,7 +199,7 @@ final class CommitPoints {
 
   /** Whether the next point waits for the checkpoint store to save the position. */
   boolean waitsForStore() {
-    return !context.sink().keepsCheckpoint() && isDue();
+    return !context.sink().has(KEEPS_CHECKPOINT) && isDue();
   }
 
   /**

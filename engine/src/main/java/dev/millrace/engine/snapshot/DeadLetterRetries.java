@@ -17,7 +17,7 @@ final class DeadLetterRetries {
   private static final long FIRST_PAUSE = TimeUnit.SECONDS.toNanos(5);
   private static final long LONGEST_PAUSE = TimeUnit.MINUTES.toNanos(5);
 
-  private final SinkTraits sink;
+  private final SinkFacts sink;
   private final BiFunction<Namespace, List<BsonValue>, CompletableFuture<Void>> sending;
   private long pause = FIRST_PAUSE;
 
@@ -34,7 +34,7 @@ final class DeadLetterRetries {
    * @param sending reads documents of a collection again and delivers them
    */
   DeadLetterRetries(
-      SinkTraits sink, BiFunction<Namespace, List<BsonValue>, CompletableFuture<Void>> sending) {
+      SinkFacts sink, BiFunction<Namespace, List<BsonValue>, CompletableFuture<Void>> sending) {
     this.sink = sink;
     this.sending = sending;
   }

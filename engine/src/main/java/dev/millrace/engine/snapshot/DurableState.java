@@ -1,5 +1,7 @@
 package dev.millrace.engine.snapshot;
 
+import static dev.millrace.sink.SinkTraits.Flag.KEEPS_CHECKPOINT;
+
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CopyState;
@@ -15,7 +17,7 @@ public final class DurableState {
   private static final int MAX_UNSAVED = 64;
 
   private final Supplier<@Nullable Checkpoint> saved;
-  private final SinkTraits sink;
+  private final SinkFacts sink;
   private final ArrayDeque<Point> unsaved = new ArrayDeque<>();
   private Point newest;
 
@@ -26,7 +28,7 @@ public final class DurableState {
   /**
    * @param saved returns the checkpoint that the store saved last, or null
    */
-  public DurableState(SinkTraits sink, Checkpoint start, Supplier<@Nullable Checkpoint> saved) {
+  public DurableState(SinkFacts sink, Checkpoint start, Supplier<@Nullable Checkpoint> saved) {
     this.sink = sink;
     this.saved = saved;
     this.newest = new Point(start, ClusterTime.NONE, false);
@@ -41,7 +43,7 @@ public final class DurableState {
   void acknowledged(Checkpoint checkpoint, long covered) {
     delivered = checkpoint.copy();
     Point point = new Point(checkpoint, covered, false);
-    if (sink.keepsCheckpoint()) {
+    if (sink.has(KEEPS_CHECKPOINT)) {
       newest = point;
       return;
     }
@@ -53,7 +55,7 @@ public final class DurableState {
 
   /** Records that the position advanced without a batch. */
   void moved(Checkpoint checkpoint, long covered) {
-    if (sink.keepsCheckpoint()) {
+    if (sink.has(KEEPS_CHECKPOINT)) {
       newest = new Point(newest.checkpoint(), covered, true);
       return;
     }
@@ -65,7 +67,7 @@ public final class DurableState {
   }
 
   private Point newest() {
-    Checkpoint stored = sink.keepsCheckpoint() ? null : saved.get();
+    Checkpoint stored = sink.has(KEEPS_CHECKPOINT) ? null : saved.get();
     while (stored != null
         && !unsaved.isEmpty()
         && !unsaved.getFirst().checkpoint().supersedes(stored)) {

@@ -1,5 +1,7 @@
 package dev.millrace.engine.snapshot;
 
+import static dev.millrace.sink.SinkTraits.Flag.NEEDS_ORDERED_SNAPSHOTS;
+
 import dev.millrace.engine.snapshot.RangeSnapshot.Split;
 import dev.millrace.engine.snapshot.ReadRequests.Request;
 import dev.millrace.internal.Throttling;
@@ -308,7 +310,7 @@ final class Prefetch {
     }
     it.notBeforeNanos = null;
     return it.isInitialSplitDecided
-        || context.sink().needsOrderedSnapshots()
+        || context.sink().has(NEEDS_ORDERED_SNAPSHOTS)
         || !requestInitialSplit(it, listingEntry);
   }
 
@@ -346,7 +348,7 @@ final class Prefetch {
 
   /** Splits a remaining range again if readers are idle. */
   private void splitSlowRanges() {
-    if (readingChunks >= plan.parallelism() || context.sink().needsOrderedSnapshots()) {
+    if (readingChunks >= plan.parallelism() || context.sink().has(NEEDS_ORDERED_SNAPSHOTS)) {
       return;
     }
     for (CollectionSnapshot each : progress.pending()) {

@@ -1,5 +1,7 @@
 package dev.millrace.engine.snapshot;
 
+import static dev.millrace.sink.SinkTraits.Flag.HANDLES_KEPT_ROWS;
+
 import dev.millrace.internal.advice.Shell;
 import dev.millrace.internal.log.WarnOnce;
 import dev.millrace.internal.log.Warning;
@@ -29,7 +31,7 @@ import dev.millrace.sink.internal.KeptRows;
  */
 final class Removals {
   private final KeptRows keptRows;
-  private final SinkTraits sink;
+  private final SinkFacts sink;
   private final SnapshotProgress progress;
   private final Announcements announcements;
 
@@ -39,7 +41,7 @@ final class Removals {
    */
   private final WarnOnce refreshWarnings = new WarnOnce(Removals.class);
 
-  Removals(SinkTraits sink, SnapshotProgress progress, Announcements announcements) {
+  Removals(SinkFacts sink, SnapshotProgress progress, Announcements announcements) {
     this.keptRows = sink.keptRows();
     this.sink = sink;
     this.progress = progress;
@@ -126,7 +128,7 @@ final class Removals {
     // to resume writing the table. The marker deletes nothing, as long as the table's rows have
     // versions, which is the case if copiesBeside() is true.
     if (!keeps
-        || sink.handlesKeptRows()
+        || sink.has(HANDLES_KEPT_ROWS)
         || (sink.suspended().containsKey(name) && sink.copiesBeside(name))) {
       announcements.add(new Change.Reset(name, copy.generation(), keeps), onEmitted);
     } else {
@@ -137,7 +139,7 @@ final class Removals {
   /** Announces the end of a snapshot that replaces rows. */
   void sweep(Namespace name, CollectionCopy copy, Runnable onEmitted) {
     boolean keeps = keepsRows(copy);
-    if (!keeps || sink.handlesKeptRows()) {
+    if (!keeps || sink.has(HANDLES_KEPT_ROWS)) {
       announcements.add(new Change.Swept(name, copy.generation(), keeps), onEmitted);
     } else {
       announcements.afterAll(onEmitted);

@@ -1,5 +1,7 @@
 package dev.millrace.engine.snapshot;
 
+import static dev.millrace.sink.SinkTraits.Flag.NEEDS_SNAPSHOT_MARKERS;
+
 import dev.millrace.engine.snapshot.CollectionSnapshot.Presence;
 import dev.millrace.internal.advice.SkippedViews;
 import dev.millrace.internal.log.Warning;
@@ -316,7 +318,9 @@ final class SnapshotCatalog {
     // is a table whose rows do not record when they were written: a sweep cannot recognize its
     // stale rows, so the reset must empty it first.
     boolean replaces =
-        replacesRows || context.sink().needsSnapshotMarkers() || !context.sink().copiesBeside(name);
+        replacesRows
+            || context.sink().has(NEEDS_SNAPSHOT_MARKERS)
+            || !context.sink().copiesBeside(name);
     commitPoints.withdraw("collection " + name + " needs a snapshot");
     Generation generation = newGeneration();
     CollectionSnapshot known = progress.find(name);

@@ -18,7 +18,7 @@ public record SnapshotContext(
     SnapshotProgress progress,
     Watermarks watermarks,
     Announcements announcements,
-    SinkTraits sink,
+    SinkFacts sink,
     SuspendedCollections suspended,
     Removals removals,
     LongSupplier nanoClock) {
@@ -27,7 +27,7 @@ public record SnapshotContext(
       CopyPlan plan,
       MemoryShare memory,
       Checkpoint start,
-      SinkTraits sink,
+      SinkFacts sink,
       SnapshotRules rules,
       LongSupplier nanoClock) {
     SnapshotProgress progress =

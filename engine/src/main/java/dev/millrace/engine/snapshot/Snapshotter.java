@@ -1,5 +1,8 @@
 package dev.millrace.engine.snapshot;
 
+import static dev.millrace.sink.SinkTraits.Flag.NEEDS_EMPTY_COLLECTIONS;
+import static dev.millrace.sink.SinkTraits.Flag.NEEDS_ORDERED_SNAPSHOTS;
+
 import dev.millrace.engine.snapshot.ReadRequests.Request;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.json.CanonicalKey;
@@ -39,7 +42,7 @@ final class Snapshotter {
   private final SnapshotProgress progress;
   private final Watermarks watermarks;
   private final Announcements announcements;
-  private final SinkTraits sink;
+  private final SinkFacts sink;
   private final Removals removals;
   private final SuspendedCollections suspended;
   private final LongSupplier nanoClock;
@@ -294,7 +297,7 @@ final class Snapshotter {
         repeating != null
             ? () -> repeating.repeat(collection)
             : () -> progress.become(collection.namespace, removals.completed(copy));
-    if (!copy.replaces() && copy.copied() == 0 && sink.needsEmptyCollections()) {
+    if (!copy.replaces() && copy.copied() == 0 && sink.has(NEEDS_EMPTY_COLLECTIONS)) {
       announcements.add(
           new Change.Created(Announcements.event(Operation.CREATE, collection.namespace, copy)),
           done);
@@ -310,7 +313,7 @@ final class Snapshotter {
    * never waits for a snapshot that is itself waiting for the stream or for an operator.
    */
   boolean holdsStream() {
-    if (sink.needsOrderedSnapshots() && progress.isActive() && !progress.isListed()) {
+    if (sink.has(NEEDS_ORDERED_SNAPSHOTS) && progress.isActive() && !progress.isListed()) {
       return true;
     }
     for (Iterator<CollectionSnapshot> all = progress.mayHoldStream().iterator(); all.hasNext(); ) {
@@ -407,7 +410,7 @@ final class Snapshotter {
    */
   private boolean standsForRow(Change.OnDocument change) {
     boolean mayBeIgnored =
-        sink.needsOrderedSnapshots()
+        sink.has(NEEDS_ORDERED_SNAPSHOTS)
             && change instanceof Change.Upsert upsert
             && upsert.event().operation() != Operation.INSERT;
     return !mayBeIgnored && rules.standsForRow(change);

@@ -42,7 +42,7 @@ final class SuspendedCollections {
   private final SnapshotRules rules;
   private final SnapshotProgress progress;
   private final Watermarks watermarks;
-  private final SinkTraits sink;
+  private final SinkFacts sink;
   private final LongSupplier nanoClock;
   private final Map<Namespace, State> states = new TreeMap<>();
 
@@ -95,7 +95,7 @@ final class SuspendedCollections {
       SnapshotRules rules,
       SnapshotProgress progress,
       Watermarks watermarks,
-      SinkTraits sink,
+      SinkFacts sink,
       LongSupplier nanoClock) {
     this.rules = rules;
     this.progress = progress;

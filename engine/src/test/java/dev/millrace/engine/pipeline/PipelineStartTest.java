@@ -1,5 +1,7 @@
 package dev.millrace.engine.pipeline;
 
+import static dev.millrace.sink.SinkTraits.Flag.KEEPS_CHECKPOINT;
+import static dev.millrace.sink.SinkTraits.Flag.MOVES_RENAMED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -23,6 +25,7 @@ import dev.millrace.owner.Run;
 import dev.millrace.owner.SeizingSink;
 import dev.millrace.owner.Writer;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.SinkTraits;
 import dev.millrace.source.CopyPlan;
 import dev.millrace.source.CopyPlan.Overwrite;
 import dev.millrace.source.CopySource;
@@ -237,8 +240,8 @@ class PipelineStartTest {
         Map.of(
             "fence",
             store.saved.stream().reduce((earlier, later) -> later),
-            "keepsCheckpoint",
-            true,
+            "traits",
+            SinkTraits.NONE.with(KEEPS_CHECKPOINT, MOVES_RENAMED),
             "softDeletes",
             false,
             "owners",

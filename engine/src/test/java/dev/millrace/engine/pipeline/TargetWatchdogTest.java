@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Term;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.sink.internal.RecoveringSink;
@@ -44,8 +45,8 @@ class TargetWatchdogTest {
     }
 
     @Override
-    public boolean keepsCheckpoint() {
-      return false;
+    public SinkTraits traits() {
+      return SinkTraits.NONE;
     }
 
     @Override

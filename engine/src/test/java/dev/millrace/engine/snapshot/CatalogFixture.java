@@ -26,7 +26,7 @@ record CatalogFixture(SnapshotContext context, SnapshotCatalog catalog) {
             CopyPlan.none(),
             MemoryShare.unlimited(),
             start,
-            new SinkTraits(new Fakes.Remembering().open(), EnumSet.allOf(Operation.class)),
+            new SinkFacts(new Fakes.Remembering().open(), EnumSet.allOf(Operation.class)),
             new SnapshotRules(),
             () -> 0);
     CommitPoints commits =

@@ -1,5 +1,7 @@
 package dev.millrace.engine.snapshot;
 
+import static dev.millrace.sink.SinkTraits.Flag.KEEPS_CHECKPOINT;
+import static dev.millrace.sink.SinkTraits.Flag.MOVES_RENAMED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.model.Checkpoint;
@@ -7,6 +9,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.model.Term;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Parcel;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -29,7 +32,7 @@ class DeadLetterRetriesTest {
 
   private final DeadLetterRetries retries =
       new DeadLetterRetries(
-          new SinkTraits(sink, EnumSet.allOf(Operation.class)),
+          new SinkFacts(sink, EnumSet.allOf(Operation.class)),
           (namespace, ids) -> {
             sentAt.add(seconds);
             return CompletableFuture.completedFuture(null);
@@ -45,8 +48,8 @@ class DeadLetterRetriesTest {
     }
 
     @Override
-    public boolean keepsCheckpoint() {
-      return true;
+    public SinkTraits traits() {
+      return SinkTraits.NONE.with(KEEPS_CHECKPOINT, MOVES_RENAMED);
     }
 
     @Override

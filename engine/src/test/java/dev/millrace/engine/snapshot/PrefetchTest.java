@@ -47,7 +47,7 @@ class PrefetchTest {
             new CopyPlan(CopyPlan.Snapshot.INITIAL, 1, 32 << 20, false, CopyPlan.HistoryLost.FAIL),
             MemoryShare.unlimited(),
             Checkpoint.initial(Fakes.position(0), Term.NONE).with(state),
-            new SinkTraits(new Fakes.Remembering().open(), EnumSet.allOf(Operation.class)),
+            new SinkFacts(new Fakes.Remembering().open(), EnumSet.allOf(Operation.class)),
             new SnapshotRules(),
             nanos::get);
     context

@@ -1,5 +1,8 @@
 package dev.millrace.engine.supervisor;
 
+import static dev.millrace.sink.SinkTraits.Flag.KEEPS_CHECKPOINT;
+import static dev.millrace.sink.SinkTraits.Flag.MOVES_RENAMED;
+
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Holder;
 import dev.millrace.checkpoint.internal.stop.StoredStops;
@@ -17,6 +20,7 @@ import dev.millrace.model.Position;
 import dev.millrace.model.RawValue;
 import dev.millrace.model.Term;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
 import dev.millrace.source.CopyPlan;
@@ -206,13 +210,10 @@ public final class Fakes {
         }
 
         @Override
-        public boolean keepsCheckpoint() {
-          return true;
-        }
-
-        @Override
-        public Duration batchInterval() {
-          return batchInterval;
+        public SinkTraits traits() {
+          return SinkTraits.NONE
+              .with(KEEPS_CHECKPOINT, MOVES_RENAMED)
+              .withBatchInterval(batchInterval);
         }
 
         @Override

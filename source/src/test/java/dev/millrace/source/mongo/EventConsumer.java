@@ -1,11 +1,16 @@
 package dev.millrace.source.mongo;
 
+import static dev.millrace.sink.SinkTraits.Flag.KEEPS_CHECKPOINT;
+import static dev.millrace.sink.SinkTraits.Flag.MOVES_RENAMED;
+import static dev.millrace.sink.SinkTraits.Flag.NEEDS_SNAPSHOT_MARKERS;
+
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ExactBson;
 import dev.millrace.model.RawValue;
 import dev.millrace.model.Term;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.CountingParcel;
 import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
@@ -45,13 +50,8 @@ public final class EventConsumer implements Sink {
   }
 
   @Override
-  public boolean keepsCheckpoint() {
-    return true;
-  }
-
-  @Override
-  public boolean needsSnapshotMarkers() {
-    return true;
+  public SinkTraits traits() {
+    return SinkTraits.NONE.with(KEEPS_CHECKPOINT, MOVES_RENAMED, NEEDS_SNAPSHOT_MARKERS);
   }
 
   @Override

@@ -1,5 +1,9 @@
 package dev.millrace.sql;
 
+import static dev.millrace.sink.SinkTraits.Flag.KEEPS_CHECKPOINT;
+import static dev.millrace.sink.SinkTraits.Flag.MOVES_RENAMED;
+import static dev.millrace.sink.SinkTraits.Flag.NEEDS_EMPTY_COLLECTIONS;
+
 import dev.millrace.checkpoint.internal.BatchChain;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.deadletters.MisfitPolicy;
@@ -16,6 +20,7 @@ import dev.millrace.model.RawValue;
 import dev.millrace.model.Term;
 import dev.millrace.owner.FilledTable;
 import dev.millrace.owner.OwnerStore;
+import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.internal.Escalation;
@@ -255,8 +260,8 @@ public final class SqlSink extends TableWriter implements TimedSink {
   }
 
   @Override
-  public boolean keepsCheckpoint() {
-    return true;
+  public SinkTraits traits() {
+    return OF_TABLES.with(KEEPS_CHECKPOINT, MOVES_RENAMED, NEEDS_EMPTY_COLLECTIONS);
   }
 
   /**

@@ -1,5 +1,8 @@
 package dev.millrace.writer.batch;
 
+import static dev.millrace.sink.SinkTraits.Flag.HANDLES_KEPT_ROWS;
+import static dev.millrace.sink.SinkTraits.Flag.SWEEPS;
+
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Reason;
@@ -8,6 +11,7 @@ import dev.millrace.owner.OwnerStore;
 import dev.millrace.owner.OwningSink;
 import dev.millrace.owner.TableGuard;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.internal.RecoveringSink;
 import dev.millrace.sink.internal.sweep.SweepCheck;
 import dev.millrace.sink.internal.sweep.SweepingSink;
@@ -23,6 +27,9 @@ import java.util.Set;
  * BatchSteps}.
  */
 public abstract class TableWriter implements Sink, RecoveringSink, SweepingSink, OwningSink {
+  /** What {@link BatchSteps} does for every subclass. */
+  protected static final SinkTraits OF_TABLES = SinkTraits.NONE.with(SWEEPS, HANDLES_KEPT_ROWS);
+
   private final TableOptions options;
   private volatile SweepCheck sweepCheck = SweepCheck.NONE;
   private volatile TableGuard guard = TableGuard.NONE;
@@ -115,21 +122,6 @@ public abstract class TableWriter implements Sink, RecoveringSink, SweepingSink,
   @Override
   public final boolean keepsDropped() {
     return options.keepOnDrop();
-  }
-
-  /**
-   * True, because this sink deletes no rows for a snapshot that has the flag {@code keepsRows}. The
-   * flag is set if the settings keep rows whose documents no longer exist.
-   */
-  @Override
-  public final boolean handlesKeptRows() {
-    return true;
-  }
-
-  /** True, so that snapshots also report empty collections, and these get tables too. */
-  @Override
-  public boolean needsEmptyCollections() {
-    return true;
   }
 
   @Override

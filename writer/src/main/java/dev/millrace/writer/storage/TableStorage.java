@@ -207,7 +207,7 @@ public interface TableStorage extends AutoCloseable {
 
   /**
    * Returns how long the pipeline may collect changes between two batches, for a target in which
-   * each write is costly. See {@link dev.millrace.sink.SinkDefaults#batchInterval}.
+   * each write is costly. A full batch, a snapshot or a stop ends the wait.
    */
   default Duration batchInterval() {
     return Duration.ZERO;

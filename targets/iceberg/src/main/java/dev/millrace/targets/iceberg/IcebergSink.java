@@ -1,5 +1,8 @@
 package dev.millrace.targets.iceberg;
 
+import static dev.millrace.sink.SinkTraits.Flag.KEEPS_CHECKPOINT;
+import static dev.millrace.sink.SinkTraits.Flag.MOVES_RENAMED;
+
 import dev.millrace.internal.log.LogContext;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.model.Checkpoint;
@@ -10,6 +13,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.owner.SeizingSink;
 import dev.millrace.sink.BufferingSink;
+import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.batch.WrittenBeside;
 import dev.millrace.sink.internal.Escalation;
@@ -220,10 +224,10 @@ final class IcebergSink extends TableWriter implements BufferingSink, SeizingSin
     return Map.of();
   }
 
-  /** Each commit creates their tables. */
+  /** It need not be told of empty collections, because each commit creates their tables. */
   @Override
-  public boolean needsEmptyCollections() {
-    return false;
+  public SinkTraits traits() {
+    return OF_TABLES.with(KEEPS_CHECKPOINT, MOVES_RENAMED);
   }
 
   @Override

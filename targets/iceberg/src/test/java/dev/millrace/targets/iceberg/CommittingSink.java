@@ -6,6 +6,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Reason;
 import dev.millrace.model.Term;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.internal.sweep.SweepCheck;
@@ -65,8 +66,8 @@ record CommittingSink(IcebergSink sink) implements Sink, SweepingSink {
   }
 
   @Override
-  public boolean keepsCheckpoint() {
-    return sink.keepsCheckpoint();
+  public SinkTraits traits() {
+    return sink.traits();
   }
 
   @Override
@@ -97,10 +98,5 @@ record CommittingSink(IcebergSink sink) implements Sink, SweepingSink {
   @Override
   public void close() {
     sink.close();
-  }
-
-  @Override
-  public boolean handlesKeptRows() {
-    return sink.handlesKeptRows();
   }
 }

@@ -1,5 +1,6 @@
 package dev.millrace.targets.kafka;
 
+import static dev.millrace.sink.SinkTraits.Flag.MOVES_RENAMED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.deadletters.DeadLetter;
@@ -205,7 +206,7 @@ class KafkaRecordsTest {
     Sink sink = sink(config);
     deliver(sink, source.insert(orders, doc(1, "a")), source.drop(orders));
     deliver(sink, source.insert(orders, doc(1, "b")), source.rename(orders, items));
-    assertThat(sink.movesRenamed()).isFalse();
+    assertThat(sink.traits().has(MOVES_RENAMED)).isFalse();
     for (String operation : List.of("drop", "rename")) {
       assertThat(records(config, orders))
           .filteredOn(record -> operation.equals(headers(record).get("operation")))

@@ -1,5 +1,9 @@
 package dev.millrace.targets.mongodb;
 
+import static dev.millrace.sink.SinkTraits.Flag.KEEPS_CHECKPOINT;
+import static dev.millrace.sink.SinkTraits.Flag.MOVES_RENAMED;
+import static dev.millrace.sink.SinkTraits.Flag.NEEDS_SNAPSHOT_MARKERS;
+
 import com.mongodb.client.ClientSession;
 import dev.millrace.checkpoint.internal.BatchChain;
 import dev.millrace.deadletters.DeadLetterStore;
@@ -12,6 +16,7 @@ import dev.millrace.owner.FilledTable;
 import dev.millrace.owner.OwnerStore;
 import dev.millrace.owner.Owners;
 import dev.millrace.settings.Secret;
+import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.internal.Escalation;
@@ -192,15 +197,6 @@ final class MongoSink extends TableWriter {
   }
 
   /**
-   * False: the engine need not send a {@code Change.Created} when the snapshot of a collection ends
-   * without documents. See {@code needsSnapshotMarkers} for how empty collections are created.
-   */
-  @Override
-  public boolean needsEmptyCollections() {
-    return false;
-  }
-
-  /**
    * Receives the pipeline's {@code Escalation}, which remembers errors across reconnects. It
    * decides whether to retry after an error, to reconnect, or to continue without the data that
    * caused it.
@@ -277,15 +273,6 @@ final class MongoSink extends TableWriter {
   }
 
   /**
-   * Whether the engine must report the start of each snapshot. With the setting {@code definitions:
-   * true}, the sink needs that to create a collection even if it has no documents.
-   */
-  @Override
-  public boolean needsSnapshotMarkers() {
-    return createsEmptyCollections;
-  }
-
-  /**
    * Whether the sink needs a batch, even an empty one. That is so after a cut-over or the loss of a
    * collection, and when it is time to check that the target still has all committed batches. The
    * sink reacts to these only when it writes, so an idle pipeline would miss them.
@@ -323,10 +310,12 @@ final class MongoSink extends TableWriter {
                 .formatted(written.namespace()));
   }
 
-  /** True, because the target stores the checkpoint together with each batch. */
+  /** With {@code definitions: true}, the start of its snapshot creates even an empty collection. */
   @Override
-  public boolean keepsCheckpoint() {
-    return true;
+  public SinkTraits traits() {
+    return OF_TABLES
+        .with(KEEPS_CHECKPOINT, MOVES_RENAMED)
+        .withIf(createsEmptyCollections, NEEDS_SNAPSHOT_MARKERS);
   }
 
   /** Returns the source names that map to an existing target collection. */

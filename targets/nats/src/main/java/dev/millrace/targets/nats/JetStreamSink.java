@@ -1,5 +1,8 @@
 package dev.millrace.targets.nats;
 
+import static dev.millrace.sink.SinkTraits.Flag.KEEPS_CHECKPOINT;
+import static dev.millrace.sink.SinkTraits.Flag.MOVES_RENAMED;
+
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.deadletters.MisfitPolicy;
@@ -15,6 +18,7 @@ import dev.millrace.model.Term;
 import dev.millrace.owner.ExclusiveSink;
 import dev.millrace.owner.PipelineIdentity;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.sink.internal.RecoveringSink;
@@ -308,10 +312,9 @@ public final class JetStreamSink implements Sink, RecoveringSink, ExclusiveSink 
     return Math.min(session.maxPayload(), stream.maxMessageBytes());
   }
 
-  /** True, because the target stores the checkpoint together with each batch. */
   @Override
-  public boolean keepsCheckpoint() {
-    return true;
+  public SinkTraits traits() {
+    return SinkTraits.NONE.with(KEEPS_CHECKPOINT, MOVES_RENAMED);
   }
 
   @Override

@@ -8,6 +8,7 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Term;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.batch.WrittenBeside;
 import java.io.FileDescriptor;
@@ -61,8 +62,8 @@ public final class StdoutSink implements Sink {
   }
 
   @Override
-  public boolean keepsCheckpoint() {
-    return false;
+  public SinkTraits traits() {
+    return SinkTraits.NONE;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.millrace.targets.stdout;
 
+import static dev.millrace.sink.SinkTraits.Flag.KEEPS_CHECKPOINT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -162,7 +163,7 @@ class StdoutSinkTest extends SinkContractTest {
             "ns": {"db": "shop", "coll": "orders"}, "documentKey": {"_id": 1}, \
             "fullDocument": {"_id": 1, "value": "a"}}\
             """);
-    assertThat(sink.keepsCheckpoint()).isFalse();
+    assertThat(sink.traits().has(KEEPS_CHECKPOINT)).isFalse();
   }
 
   @Test

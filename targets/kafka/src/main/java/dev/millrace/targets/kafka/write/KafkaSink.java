@@ -1,5 +1,9 @@
 package dev.millrace.targets.kafka.write;
 
+import static dev.millrace.sink.SinkTraits.Flag.KEEPS_CHECKPOINT;
+import static dev.millrace.sink.SinkTraits.Flag.MOVES_RENAMED;
+import static dev.millrace.sink.SinkTraits.Flag.SWEEPS;
+
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.deadletters.RetriedDocuments;
 import dev.millrace.internal.log.LogContext;
@@ -15,6 +19,7 @@ import dev.millrace.owner.ExclusiveSink;
 import dev.millrace.owner.PipelineIdentity;
 import dev.millrace.owner.SeizingSink;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.batch.WrittenBeside;
@@ -357,10 +362,12 @@ public final class KafkaSink
     changes.forEachRemaining(newParcel()::add);
   }
 
-  /** True, because the target stores the checkpoint together with each batch. */
   @Override
-  public boolean keepsCheckpoint() {
-    return true;
+  public SinkTraits traits() {
+    // Earlier records stay valid after a rename only as change events in a topic for all
+    // collections.
+    boolean outlastsRename = config.value() == ValueForm.EVENT && config.topics().isSingleTopic();
+    return SinkTraits.NONE.with(KEEPS_CHECKPOINT, SWEEPS).withIf(outlastsRename, MOVES_RENAMED);
   }
 
   /**
@@ -378,16 +385,6 @@ public final class KafkaSink
             .filter(topic -> !config.isInternal(topic))
             .toList();
     return config.topics().collectionsOf(names);
-  }
-
-  /**
-   * Whether a collection's earlier records still count after it is renamed. That is so only if the
-   * records are change events, and all collections share one topic. If not, the engine takes a
-   * snapshot of the collection under its new name.
-   */
-  @Override
-  public boolean movesRenamed() {
-    return config.value() == ValueForm.EVENT && config.topics().isSingleTopic();
   }
 
   @Override

@@ -1,9 +1,14 @@
 package dev.millrace.engine.snapshot;
 
+import static dev.millrace.sink.SinkTraits.Flag.MOVES_RENAMED;
+import static dev.millrace.sink.SinkTraits.Flag.NEEDS_ORDERED_SNAPSHOTS;
+import static dev.millrace.sink.SinkTraits.Flag.STREAMS_DURING_LATER_SNAPSHOTS;
+
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.model.Reason;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.internal.KeptRows;
 import java.util.HashMap;
 import java.util.List;
@@ -14,10 +19,10 @@ import java.util.stream.Stream;
 import org.bson.BsonValue;
 
 /** A read-only view of a fenced {@link Sink}, which caches answers for one start. */
-public final class SinkTraits {
+public final class SinkFacts {
   private final Sink sink;
+  private final SinkTraits traits;
   private final boolean movesRenamed;
-  private final boolean needsOrderedSnapshots;
   private final KeptRows keptRows;
 
   /**
@@ -29,10 +34,10 @@ public final class SinkTraits {
   /**
    * @param operations those that the pipeline delivers
    */
-  public SinkTraits(Sink sink, Set<Operation> operations) {
+  public SinkFacts(Sink sink, Set<Operation> operations) {
     this.sink = sink;
-    this.needsOrderedSnapshots = sink.needsOrderedSnapshots();
-    this.movesRenamed = sink.movesRenamed() && operations.contains(Operation.RENAME);
+    this.traits = sink.traits();
+    this.movesRenamed = traits.has(MOVES_RENAMED) && operations.contains(Operation.RENAME);
     this.keptRows = new KeptRows(operations, sink.keepsDropped());
   }
 
@@ -40,12 +45,8 @@ public final class SinkTraits {
     return keptRows;
   }
 
-  boolean handlesKeptRows() {
-    return sink.handlesKeptRows();
-  }
-
-  boolean keepsCheckpoint() {
-    return sink.keepsCheckpoint();
+  boolean has(SinkTraits.Flag flag) {
+    return traits.has(flag);
   }
 
   /** Whether the sink receives renames and moves the rows. */
@@ -53,29 +54,18 @@ public final class SinkTraits {
     return movesRenamed;
   }
 
-  boolean needsOrderedSnapshots() {
-    return needsOrderedSnapshots;
-  }
-
   /** Whether the stream may have to wait for a snapshot of this collection. */
   boolean needsSnapshotFirst(Namespace namespace) {
-    return needsOrderedSnapshots || !copiesBeside(namespace);
+    return has(NEEDS_ORDERED_SNAPSHOTS) || !copiesBeside(namespace);
   }
 
   /**
    * As {@link #needsSnapshotFirst}, but false for a later snapshot that the sink does not await.
    */
   boolean awaits(CollectionSnapshot snapshot) {
-    return (needsOrderedSnapshots && (sink.awaitsLaterSnapshots() || !snapshot.copy().replaces()))
+    return (has(NEEDS_ORDERED_SNAPSHOTS)
+            && (!has(STREAMS_DURING_LATER_SNAPSHOTS) || !snapshot.copy().replaces()))
         || !copiesBeside(snapshot.namespace);
-  }
-
-  boolean needsSnapshotMarkers() {
-    return sink.needsSnapshotMarkers();
-  }
-
-  boolean needsEmptyCollections() {
-    return sink.needsEmptyCollections();
   }
 
   Map<Namespace, Reason> suspended() {
