@@ -73,6 +73,7 @@ class ArchitectureTest {
               "dev.millrace.source",
               "dev.millrace.sink",
               "dev.millrace.sink.batch",
+              "dev.millrace.sink.parts",
               "dev.millrace.checkpoint",
               "dev.millrace.ha",
               "java..",

@@ -6,6 +6,7 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Term;
 import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
+import dev.millrace.sink.parts.SinkParts;
 import java.util.Iterator;
 import java.util.Optional;
 
@@ -38,6 +39,11 @@ public interface Sink extends SinkDefaults, AutoCloseable {
 
   /** The sink's constants. Thread-safe. */
   SinkTraits traits();
+
+  /**
+   * The sink's optional abilities, which are the same in each call. Thread-safe; must not block.
+   */
+  SinkParts parts();
 
   /** Returns an empty batch. The engine fills it while the previous batch is in flight. */
   Parcel newParcel();

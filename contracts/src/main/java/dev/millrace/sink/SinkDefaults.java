@@ -56,24 +56,6 @@ public interface SinkDefaults {
   }
 
   /**
-   * Returns the collections of which the target may have rows, including rows of other writers. A
-   * sink overrides it if it stores the current state of each document, rather than a log of
-   * changes. Called after {@link Sink#fence} if no snapshot progress is stored. The snapshots of
-   * these collections then remove rows whose documents no longer exist.
-   */
-  default Set<Namespace> collections() {
-    return Set.of();
-  }
-
-  /**
-   * As {@link #collections}, without those that Millrace has certainly never written. {@code copy
-   * --overwrite} removes their rows if the source lacks the collection.
-   */
-  default Set<Namespace> writtenCollections() {
-    return collections();
-  }
-
-  /**
    * Looks for tables that another program may have emptied. Called at each start, after {@link
    * Sink#fence}, so it must be fast for thousands of collections.
    *

@@ -15,6 +15,7 @@ import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.internal.sweep.SweepCheck;
 import dev.millrace.sink.internal.sweep.SweepingSink;
+import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.testing.Hooks.Point;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +40,11 @@ record HookedSink(Hooks hooks, Sink inner) implements Sink, SweepingSink, Owning
   }
 
   @Override
+  public SinkParts parts() {
+    return inner.parts();
+  }
+
+  @Override
   public Map<Namespace, Set<Namespace>> parents(Set<Namespace> collections) {
     return inner.parents(collections);
   }
@@ -46,11 +52,6 @@ record HookedSink(Hooks hooks, Sink inner) implements Sink, SweepingSink, Owning
   @Override
   public boolean copiesBeside(Namespace namespace) {
     return hooks.isBesideAnyway() || inner.copiesBeside(namespace);
-  }
-
-  @Override
-  public Set<Namespace> collections() {
-    return inner.collections();
   }
 
   @Override

@@ -25,6 +25,8 @@ import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.internal.sweep.SweepCheck;
 import dev.millrace.sink.internal.sweep.SweepingSink;
 import dev.millrace.sink.internal.sweep.Verdict;
+import dev.millrace.sink.parts.CollectionListing;
+import dev.millrace.sink.parts.SinkParts;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -106,6 +108,11 @@ class SimSink implements Sink, SweepingSink {
   }
 
   @Override
+  public SinkParts parts() {
+    return SinkParts.NONE.withListing(CollectionListing.of(this::collections));
+  }
+
+  @Override
   public boolean copiesBeside(Namespace namespace) {
     return !world.has(Variation.COPIES_FIRST);
   }
@@ -139,8 +146,7 @@ class SimSink implements Sink, SweepingSink {
         : Map.of();
   }
 
-  @Override
-  public Set<Namespace> collections() {
+  private Set<Namespace> collections() {
     return world.kind.isLog() ? Set.of() : server.view.collections();
   }
 

@@ -14,6 +14,8 @@ import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.CountingParcel;
 import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
+import dev.millrace.sink.parts.CollectionListing;
+import dev.millrace.sink.parts.SinkParts;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -46,22 +48,26 @@ public final class HandlerSink implements Sink {
   private final HandlerThread handler;
   private final Predicate<Namespace> follows;
   private final AutoCloseable resources;
+  private final SinkParts parts;
   private volatile Future<?> inFlight = CompletableFuture.completedFuture(null);
   private volatile boolean closed;
-  private Supplier<Set<Namespace>> collections = Set::of;
 
   /**
    * @param follows whether a collection of that name is followed
    */
   HandlerSink(HandlerThread handler, Predicate<Namespace> follows) {
-    this(handler, follows, () -> {});
+    this(handler, follows, () -> {}, SinkParts.NONE);
   }
 
   private HandlerSink(
-      HandlerThread handler, Predicate<Namespace> follows, AutoCloseable resources) {
+      HandlerThread handler,
+      Predicate<Namespace> follows,
+      AutoCloseable resources,
+      SinkParts parts) {
     this.handler = handler;
     this.follows = follows;
     this.resources = resources;
+    this.parts = parts;
   }
 
   /**
@@ -70,9 +76,8 @@ public final class HandlerSink implements Sink {
    */
   public static Sink of(
       String pipeline, BatchHandler handler, Supplier<Set<Namespace>> collections) {
-    HandlerSink sink = (HandlerSink) of(pipeline, handler);
-    sink.collections = collections;
-    return sink;
+    return of(
+        pipeline, handler, () -> {}, SinkParts.NONE.withListing(CollectionListing.of(collections)));
   }
 
   /** As {@link #of(String, BatchHandler, AutoCloseable)}, if there is nothing to close. */
@@ -90,6 +95,11 @@ public final class HandlerSink implements Sink {
    * @param connection closed when the sink is closed
    */
   public static Sink of(String pipeline, BatchHandler handler, AutoCloseable connection) {
+    return of(pipeline, handler, connection, SinkParts.NONE);
+  }
+
+  private static Sink of(
+      String pipeline, BatchHandler handler, AutoCloseable connection, SinkParts parts) {
     Lock lock = LOCKS_BY_PIPELINE.computeIfAbsent(pipeline, any -> new ReentrantLock());
     HandlerThread thread =
         new HandlerThread(
@@ -109,7 +119,8 @@ public final class HandlerSink implements Sink {
         () -> {
           thread.close();
           connection.close();
-        });
+        },
+        parts);
   }
 
   /**
@@ -136,8 +147,8 @@ public final class HandlerSink implements Sink {
   }
 
   @Override
-  public Set<Namespace> collections() {
-    return collections.get();
+  public SinkParts parts() {
+    return parts;
   }
 
   @Override

@@ -213,9 +213,9 @@ public abstract class SweepContractTest extends CopyContractTest {
     deliver(sink, FIRST, source.insert(ORDERS, doc(1, "a")));
     sink.close();
     if (kind() == Kind.TABLES) {
-      assertThat(started().collections()).contains(ORDERS);
+      assertThat(started().parts().collections()).contains(ORDERS);
     } else {
-      assertThat(started().collections()).isEmpty();
+      assertThat(started().parts().collections()).isEmpty();
     }
   }
 

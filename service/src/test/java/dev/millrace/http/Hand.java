@@ -16,6 +16,7 @@ import dev.millrace.sink.Sink;
 import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
+import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.source.CopyPlan;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
@@ -150,6 +151,11 @@ final class Hand {
     @Override
     public SinkTraits traits() {
       return SinkTraits.NONE;
+    }
+
+    @Override
+    public SinkParts parts() {
+      return SinkParts.NONE;
     }
 
     @Override

@@ -22,6 +22,8 @@ import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.sink.internal.RecoveringSink;
 import dev.millrace.sink.internal.TimedSink;
+import dev.millrace.sink.parts.CollectionListing;
+import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.table.MissingTables;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableParcel;
@@ -188,7 +190,11 @@ final class StorageSink extends TableWriter implements TimedSink {
   }
 
   @Override
-  public Set<Namespace> collections() {
+  public SinkParts parts() {
+    return SinkParts.NONE.withListing(CollectionListing.of(this::collections));
+  }
+
+  private Set<Namespace> collections() {
     return thread.call(tables::collections);
   }
 

@@ -15,6 +15,7 @@ import dev.millrace.sink.Sink;
 import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
+import dev.millrace.sink.parts.SinkParts;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
@@ -57,6 +58,11 @@ final class NullSink implements Sink {
   @Override
   public SinkTraits traits() {
     return SinkTraits.NONE.with(KEEPS_CHECKPOINT, MOVES_RENAMED);
+  }
+
+  @Override
+  public SinkParts parts() {
+    return SinkParts.NONE;
   }
 
   @Override

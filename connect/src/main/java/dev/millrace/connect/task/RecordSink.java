@@ -16,6 +16,8 @@ import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.CountingParcel;
 import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
+import dev.millrace.sink.parts.CollectionListing;
+import dev.millrace.sink.parts.SinkParts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -61,13 +63,17 @@ final class RecordSink implements Sink {
         .withIf(!format.awaitsLaterSnapshots(), STREAMS_DURING_LATER_SNAPSHOTS);
   }
 
+  @Override
+  public SinkParts parts() {
+    return SinkParts.NONE.withListing(CollectionListing.of(this::collections));
+  }
+
   /**
    * Returns the collections for which the user has requested a new snapshot. They count as already
    * present in the target, because consumers may hold documents from an earlier snapshot that no
    * longer exist.
    */
-  @Override
-  public Set<Namespace> collections() {
+  private Set<Namespace> collections() {
     return resumption.get().snapshotRequests();
   }
 

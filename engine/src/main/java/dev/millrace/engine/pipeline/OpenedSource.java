@@ -61,7 +61,7 @@ record OpenedSource(
     return stored
         .map(Checkpoint::copy)
         .filter(CopyState::active)
-        .orElseGet(() -> CopyState.over(sink.collections()))
+        .orElseGet(() -> CopyState.over(sink.parts().collections()))
         .keeping(new KeptRows(plan.operations(), sink.keepsDropped()).names());
   }
 

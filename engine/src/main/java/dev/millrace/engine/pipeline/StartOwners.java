@@ -277,7 +277,7 @@ final class StartOwners {
           ownership.seize(settled.seizure().all());
           OccupiedTables occupied = occupiedTables(ownership, snapshots);
           ownership.inherit(snapshots, occupied);
-          ownership.findOutdated(snapshots, sink::collections);
+          ownership.findOutdated(snapshots, sink.parts()::collections);
           ((OwningSink) sink).guardWith(ownership.guard(occupied));
         });
     return settled.ownership();

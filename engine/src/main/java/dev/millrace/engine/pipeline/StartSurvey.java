@@ -4,6 +4,7 @@ import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.parts.CollectionListing;
 import dev.millrace.source.CopyPlan.Overwrite;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Chunk;
@@ -96,11 +97,15 @@ final class StartSurvey {
 
   private StartFacts.Overwriting overwriting(Overwrite request, Set<Namespace> outdated) {
     return new StartFacts.Overwriting(
-        request, request.all() ? followedAmong(sink.writtenCollections()) : Set.of(), outdated);
+        request, request.all() ? followedAmong(writtenCollections()) : Set.of(), outdated);
   }
 
   private Set<Namespace> followedAmong(Set<Namespace> names) {
     return names.stream().filter(source::follows).collect(Collectors.toSet());
+  }
+
+  private Set<Namespace> writtenCollections() {
+    return sink.parts().listing().map(CollectionListing::writtenCollections).orElse(Set.of());
   }
 
   /**

@@ -4,6 +4,7 @@ import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
+import dev.millrace.sink.parts.SinkParts;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
@@ -67,7 +68,11 @@ final class TargetWaits {
             (proxy, method, arguments) -> {
               try {
                 Object result = during(() -> method.invoke(inner, arguments));
-                return result instanceof Parcel batch ? new MeasuredBatch(batch) : result;
+                return switch (result) {
+                  case Parcel batch -> new MeasuredBatch(batch);
+                  case SinkParts parts -> parts.wrapEach(this::measuring);
+                  case null, default -> result;
+                };
               } catch (InvocationTargetException e) {
                 throw e.getTargetException();
               }

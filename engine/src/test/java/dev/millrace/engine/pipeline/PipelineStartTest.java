@@ -26,6 +26,8 @@ import dev.millrace.owner.SeizingSink;
 import dev.millrace.owner.Writer;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.SinkTraits;
+import dev.millrace.sink.parts.CollectionListing;
+import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.source.CopyPlan;
 import dev.millrace.source.CopyPlan.Overwrite;
 import dev.millrace.source.CopySource;
@@ -235,6 +237,9 @@ class PipelineStartTest {
     Optional<OwnerStore> owners =
         Optional.of(
             recording("owners", OwnerStore.class, new MemoryOwners("shop", writers, claims)));
+    SinkParts parts =
+        SinkParts.NONE.withListing(
+            recording("sink", CollectionListing.class, CollectionListing.of(Set::of)));
     return stub(
         "sink",
         Map.of(
@@ -242,6 +247,8 @@ class PipelineStartTest {
             store.saved.stream().reduce((earlier, later) -> later),
             "traits",
             SinkTraits.NONE.with(KEEPS_CHECKPOINT, MOVES_RENAMED),
+            "parts",
+            parts,
             "softDeletes",
             false,
             "owners",

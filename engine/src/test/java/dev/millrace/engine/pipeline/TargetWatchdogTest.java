@@ -12,6 +12,7 @@ import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.sink.internal.RecoveringSink;
+import dev.millrace.sink.parts.SinkParts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,6 +48,11 @@ class TargetWatchdogTest {
     @Override
     public SinkTraits traits() {
       return SinkTraits.NONE;
+    }
+
+    @Override
+    public SinkParts parts() {
+      return SinkParts.NONE;
     }
 
     @Override

@@ -11,6 +11,7 @@ import dev.millrace.model.Term;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Parcel;
+import dev.millrace.sink.parts.SinkParts;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -50,6 +51,11 @@ class DeadLetterRetriesTest {
     @Override
     public SinkTraits traits() {
       return SinkTraits.NONE.with(KEEPS_CHECKPOINT, MOVES_RENAMED);
+    }
+
+    @Override
+    public SinkParts parts() {
+      return SinkParts.NONE;
     }
 
     @Override

@@ -23,6 +23,7 @@ import dev.millrace.sink.Sink;
 import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
+import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.source.CopyPlan;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
@@ -214,6 +215,11 @@ public final class Fakes {
           return SinkTraits.NONE
               .with(KEEPS_CHECKPOINT, MOVES_RENAMED)
               .withBatchInterval(batchInterval);
+        }
+
+        @Override
+        public SinkParts parts() {
+          return SinkParts.NONE;
         }
 
         @Override

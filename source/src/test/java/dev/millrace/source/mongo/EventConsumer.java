@@ -14,6 +14,7 @@ import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.CountingParcel;
 import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
+import dev.millrace.sink.parts.SinkParts;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -52,6 +53,11 @@ public final class EventConsumer implements Sink {
   @Override
   public SinkTraits traits() {
     return SinkTraits.NONE.with(KEEPS_CHECKPOINT, MOVES_RENAMED, NEEDS_SNAPSHOT_MARKERS);
+  }
+
+  @Override
+  public SinkParts parts() {
+    return SinkParts.NONE;
   }
 
   @Override

@@ -25,6 +25,8 @@ import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.sink.internal.TimedSink;
+import dev.millrace.sink.parts.CollectionListing;
+import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.sql.batch.AnnouncedBatch;
 import dev.millrace.sql.batch.BatchTransaction.Parts;
 import dev.millrace.sql.batch.BatchWrite;
@@ -264,6 +266,11 @@ public final class SqlSink extends TableWriter implements TimedSink {
     return OF_TABLES.with(KEEPS_CHECKPOINT, MOVES_RENAMED, NEEDS_EMPTY_COLLECTIONS);
   }
 
+  @Override
+  public SinkParts parts() {
+    return SinkParts.NONE.withListing(CollectionListing.of(this::collections));
+  }
+
   /**
    * Whether the collection's snapshot may run while its change events are delivered. False for a
    * table without the column {@code version}, which cannot show whether a snapshot row or an event
@@ -301,8 +308,7 @@ public final class SqlSink extends TableWriter implements TimedSink {
     return read("reading the foreign keys in", connection -> keys.read(collections).parents());
   }
 
-  @Override
-  public Set<Namespace> collections() {
+  private Set<Namespace> collections() {
     Catalog tables = requireCatalog();
     return read("listing the tables in", connection -> tables.known().keySet());
   }

@@ -17,6 +17,8 @@ import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.batch.WrittenBeside;
 import dev.millrace.sink.internal.Escalation;
+import dev.millrace.sink.parts.CollectionListing;
+import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.table.TableParcel;
 import dev.millrace.targets.iceberg.catalog.IcebergFailures;
 import dev.millrace.targets.iceberg.catalog.Lake;
@@ -203,8 +205,7 @@ final class IcebergSink extends TableWriter implements BufferingSink, SeizingSin
     return !hasSentBatch || writer.needsCommit() || failure != null;
   }
 
-  @Override
-  public Set<Namespace> collections() {
+  private Set<Namespace> collections() {
     return resultOf(submit(writer::collections));
   }
 
@@ -228,6 +229,11 @@ final class IcebergSink extends TableWriter implements BufferingSink, SeizingSin
   @Override
   public SinkTraits traits() {
     return OF_TABLES.with(KEEPS_CHECKPOINT, MOVES_RENAMED);
+  }
+
+  @Override
+  public SinkParts parts() {
+    return SinkParts.NONE.withListing(CollectionListing.of(this::collections));
   }
 
   @Override

@@ -11,6 +11,7 @@ import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.internal.sweep.SweepCheck;
 import dev.millrace.sink.internal.sweep.SweepingSink;
+import dev.millrace.sink.parts.SinkParts;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -53,7 +54,7 @@ record CommittingSink(IcebergSink sink) implements Sink, SweepingSink {
           written.await();
           Checkpoint committed = sink.commit();
           // Its turn comes after the maintenance.
-          sink.collections();
+          sink.parts().collections();
           return committed;
         };
       }
@@ -71,8 +72,8 @@ record CommittingSink(IcebergSink sink) implements Sink, SweepingSink {
   }
 
   @Override
-  public Set<Namespace> collections() {
-    return sink.collections();
+  public SinkParts parts() {
+    return sink.parts();
   }
 
   @Override

@@ -76,7 +76,7 @@ class DroppedTablesTest extends LakeFixture {
 
     assertThat(lake.rows("orders")).isEmpty();
     assertThat(valuesAt(tagged)).containsExactly("old");
-    assertThat(sink.collections()).doesNotContain(ORDERS);
+    assertThat(sink.parts().collections()).doesNotContain(ORDERS);
 
     orders().manageSnapshots().removeTag("year_end").commit();
     maintainAfter(PAST_THE_DEFAULT);
@@ -93,7 +93,7 @@ class DroppedTablesTest extends LakeFixture {
     start(settings);
     maintainAfter(Duration.ofHours(1));
     assertThat(valuesAt(before)).containsExactly("old");
-    assertThat(sink.collections()).isEmpty();
+    assertThat(sink.parts().collections()).isEmpty();
     assertThat(sink.suspended()).isEmpty();
 
     maintainAfter(PAST_THE_DEFAULT);

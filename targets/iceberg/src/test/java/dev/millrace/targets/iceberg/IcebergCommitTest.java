@@ -269,7 +269,7 @@ class IcebergCommitTest extends LakeFixture {
 
     assertThat(start("")).isEmpty();
 
-    assertThat(sink.collections()).containsExactly(ORDERS);
+    assertThat(sink.parts().collections()).containsExactly(ORDERS);
     snapshot("{_id: 1, value: 'b'}");
     assertThat(lake.values("orders")).containsExactly("1 b");
     assertThat(lake.table("copy").snapshots()).isEmpty();

@@ -115,7 +115,7 @@ abstract class LakeFixture {
     lake.advance(time);
     sink.sink().maintain();
     // Its turn comes after the maintenance, and it reports an error of that.
-    sink.collections();
+    sink.parts().collections();
   }
 
   /** Without a commit. */

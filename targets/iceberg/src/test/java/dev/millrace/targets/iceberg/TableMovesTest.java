@@ -176,7 +176,7 @@ class TableMovesTest extends LakeFixture {
     start("");
     commit(source.drop(ITEMS), put(ORDERS, 2, "text"));
     assertThat(allValues()).containsExactly("orders[2 text]");
-    assertThat(sink.collections()).containsExactly(ORDERS);
+    assertThat(sink.parts().collections()).containsExactly(ORDERS);
     assertThat(sink.suspended()).isEmpty();
   }
 

@@ -105,12 +105,12 @@ class KafkaStateTopicTest extends PipelineFixture {
   void findsTheCollectionsOfItsTopicsAfterTheStateWasLost() throws Exception {
     start();
     deliver(inserts(1));
-    assertThat(sink.collections()).isEmpty();
+    assertThat(sink.parts().collections()).isEmpty();
     stop();
     administrator.delete(state);
     assertThat(failure(this::start).code()).isEqualTo("MR-SINK-RESET");
     assertThat(sink.fence(term, Optional.empty())).isEmpty();
-    assertThat(sink.collections())
+    assertThat(sink.parts().collections())
         .contains(users)
         .doesNotContain(items, new Namespace("millrace", database));
   }

@@ -20,6 +20,8 @@ import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.internal.Escalation;
+import dev.millrace.sink.parts.CollectionListing;
+import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.source.mongo.connection.ServerFacts;
 import dev.millrace.table.DataMark;
 import dev.millrace.table.MissingTables;
@@ -75,7 +77,7 @@ import org.bson.BsonValue;
  *
  * <p>The <em>engine</em> is the part of Millrace that reads the source and calls this sink.
  */
-final class MongoSink extends TableWriter {
+final class MongoSink extends TableWriter implements CollectionListing {
 
   private final TargetClient target;
   private final Secret sourceUri;
@@ -316,6 +318,11 @@ final class MongoSink extends TableWriter {
     return OF_TABLES
         .with(KEEPS_CHECKPOINT, MOVES_RENAMED)
         .withIf(createsEmptyCollections, NEEDS_SNAPSHOT_MARKERS);
+  }
+
+  @Override
+  public SinkParts parts() {
+    return SinkParts.NONE.withListing(this);
   }
 
   /** Returns the source names that map to an existing target collection. */

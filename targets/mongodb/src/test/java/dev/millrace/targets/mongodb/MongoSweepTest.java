@@ -26,7 +26,7 @@ class MongoSweepTest extends MongoFixture {
         .collection(ORDERS)
         .insertMany(IntStream.range(0, 2_500).mapToObj(i -> doc(i, "seeded")).toList());
     Sink sink = started();
-    assertThat(sink.collections()).contains(ORDERS);
+    assertThat(sink.parts().collections()).contains(ORDERS);
     Generation generation = source.generation();
     deliver(sink, CopyState.NEW, SnapshotMarkers.reset(ORDERS, generation));
     assertThat(documents(ORDERS)).hasSize(2_500);

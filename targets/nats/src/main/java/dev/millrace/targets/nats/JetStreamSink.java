@@ -22,6 +22,7 @@ import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.sink.internal.RecoveringSink;
+import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.targets.nats.connection.NatsSession;
 import dev.millrace.targets.nats.deadletters.DeadLetterMessages;
 import dev.millrace.targets.nats.deadletters.DeadLetterSubjects;
@@ -315,6 +316,11 @@ public final class JetStreamSink implements Sink, RecoveringSink, ExclusiveSink 
   @Override
   public SinkTraits traits() {
     return SinkTraits.NONE.with(KEEPS_CHECKPOINT, MOVES_RENAMED);
+  }
+
+  @Override
+  public SinkParts parts() {
+    return SinkParts.NONE;
   }
 
   @Override

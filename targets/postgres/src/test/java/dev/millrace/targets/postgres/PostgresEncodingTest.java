@@ -88,7 +88,7 @@ class PostgresEncodingTest {
               new CommitPoint(0, false, "shop.čaj needs a snapshot", List.of("shop.čaj"))));
       parcel.send(source.checkpoint(TERM).with(CopyState.NEW)).await();
       assertThat(sink.deadLetters()).isEqualTo(expected);
-      assertThat(sink.collections()).contains(new Namespace("shop", "čaj"));
+      assertThat(sink.parts().collections()).contains(new Namespace("shop", "čaj"));
     }
     assertThat(lines("SELECT document ->> 'name' FROM orders"))
         .hasSize(4 - expected)

@@ -87,7 +87,7 @@ class PostgresPoolerTest {
           parcel.send(through).await();
         }
       }
-      assertThat(one.collections()).containsExactlyInAnyOrder(ORDERS, ITEMS);
+      assertThat(one.parts().collections()).containsExactlyInAnyOrder(ORDERS, ITEMS);
     }
   }
 }

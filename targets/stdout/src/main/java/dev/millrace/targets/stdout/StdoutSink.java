@@ -11,6 +11,7 @@ import dev.millrace.sink.Sink;
 import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.batch.WrittenBeside;
+import dev.millrace.sink.parts.SinkParts;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -64,6 +65,11 @@ public final class StdoutSink implements Sink {
   @Override
   public SinkTraits traits() {
     return SinkTraits.NONE;
+  }
+
+  @Override
+  public SinkParts parts() {
+    return SinkParts.NONE;
   }
 
   @Override

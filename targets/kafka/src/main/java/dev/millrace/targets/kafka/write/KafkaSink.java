@@ -28,6 +28,8 @@ import dev.millrace.sink.internal.RecoveringSink;
 import dev.millrace.sink.internal.Suspensions;
 import dev.millrace.sink.internal.sweep.SweepCheck;
 import dev.millrace.sink.internal.sweep.SweepingSink;
+import dev.millrace.sink.parts.CollectionListing;
+import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.table.DataMark;
 import dev.millrace.targets.kafka.client.Clients;
 import dev.millrace.targets.kafka.client.KafkaErrors;
@@ -370,13 +372,17 @@ public final class KafkaSink
     return SinkTraits.NONE.with(KEEPS_CHECKPOINT, SWEEPS).withIf(outlastsRename, MOVES_RENAMED);
   }
 
+  @Override
+  public SinkParts parts() {
+    return SinkParts.NONE.withListing(CollectionListing.of(this::collections));
+  }
+
   /**
    * Returns the collections whose topics may hold stale documents that the checkpoint does not know
    * of. That is possible only if the state was lost, so the collections are derived from the topic
    * names. Empty if the topics hold change events, because old events remain valid history.
    */
-  @Override
-  public Set<Namespace> collections() {
+  private Set<Namespace> collections() {
     if (!isLossReported || config.value() != ValueForm.DOCUMENT) {
       return Set.of();
     }

@@ -1,0 +1,45 @@
+package dev.millrace.sink.parts;
+
+import dev.millrace.internal.PartSet;
+import dev.millrace.model.Namespace;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The optional abilities of a sink. Immutable: start from {@link #NONE}, and add each part with its
+ * {@code with…} method. The last methods answer frequent questions, also if the part is absent.
+ */
+public final class SinkParts {
+  public static final SinkParts NONE = new SinkParts(PartSet.EMPTY);
+
+  private final PartSet parts;
+
+  private SinkParts(PartSet parts) {
+    this.parts = parts;
+  }
+
+  public Optional<CollectionListing> listing() {
+    return parts.find(CollectionListing.class);
+  }
+
+  public SinkParts withListing(CollectionListing part) {
+    return new SinkParts(parts.with(CollectionListing.class, part));
+  }
+
+  /** The interfaces of the parts that are present. */
+  public Set<Class<?>> types() {
+    return parts.types();
+  }
+
+  public SinkParts without(Class<?> type) {
+    return new SinkParts(parts.without(type));
+  }
+
+  public SinkParts wrapEach(PartSet.Wrapper wrapper) {
+    return new SinkParts(parts.wrapEach(wrapper));
+  }
+
+  public Set<Namespace> collections() {
+    return listing().map(CollectionListing::collections).orElse(Set.of());
+  }
+}
