@@ -55,17 +55,6 @@ public interface SinkDefaults {
     return false;
   }
 
-  /**
-   * Looks for tables that another program may have emptied. Called at each start, after {@link
-   * Sink#fence}, so it must be fast for thousands of collections.
-   *
-   * @return for each collection, whether its table is empty, or a child table that should have
-   *     rows. Omits those whose table is missing or cannot be read.
-   */
-  default Map<Namespace, Boolean> areEmpty(Set<Namespace> collections) {
-    return Map.of();
-  }
-
   /** The number of values that did not fit their columns since the sink was opened. Thread-safe. */
   default long mismatches() {
     return 0;

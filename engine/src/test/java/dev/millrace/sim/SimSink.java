@@ -109,7 +109,9 @@ class SimSink implements Sink, SweepingSink {
 
   @Override
   public SinkParts parts() {
-    return SinkParts.NONE.withListing(CollectionListing.of(this::collections));
+    return SinkParts.NONE
+        .withListing(CollectionListing.of(this::collections))
+        .withEmptinessCheck(this::areEmpty);
   }
 
   @Override
@@ -150,8 +152,7 @@ class SimSink implements Sink, SweepingSink {
     return world.kind.isLog() ? Set.of() : server.view.collections();
   }
 
-  @Override
-  public Map<Namespace, Boolean> areEmpty(Set<Namespace> collections) {
+  private Map<Namespace, Boolean> areEmpty(Set<Namespace> collections) {
     if (!world.emptiesTables) {
       return Map.of();
     }

@@ -191,15 +191,16 @@ final class StorageSink extends TableWriter implements TimedSink {
 
   @Override
   public SinkParts parts() {
-    return SinkParts.NONE.withListing(CollectionListing.of(this::collections));
+    return SinkParts.NONE
+        .withListing(CollectionListing.of(this::collections))
+        .withEmptinessCheck(this::areEmpty);
   }
 
   private Set<Namespace> collections() {
     return thread.call(tables::collections);
   }
 
-  @Override
-  public Map<Namespace, Boolean> areEmpty(Set<Namespace> collections) {
+  private Map<Namespace, Boolean> areEmpty(Set<Namespace> collections) {
     return thread.call(() -> tables.catalog().areEmpty(collections));
   }
 

@@ -2,6 +2,7 @@ package dev.millrace.sink.parts;
 
 import dev.millrace.internal.PartSet;
 import dev.millrace.model.Namespace;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -26,6 +27,14 @@ public final class SinkParts {
     return new SinkParts(parts.with(CollectionListing.class, part));
   }
 
+  public Optional<EmptinessCheck> emptinessCheck() {
+    return parts.find(EmptinessCheck.class);
+  }
+
+  public SinkParts withEmptinessCheck(EmptinessCheck part) {
+    return new SinkParts(parts.with(EmptinessCheck.class, part));
+  }
+
   /** The interfaces of the parts that are present. */
   public Set<Class<?>> types() {
     return parts.types();
@@ -41,5 +50,9 @@ public final class SinkParts {
 
   public Set<Namespace> collections() {
     return listing().map(CollectionListing::collections).orElse(Set.of());
+  }
+
+  public Map<Namespace, Boolean> areEmpty(Set<Namespace> collections) {
+    return emptinessCheck().map(it -> it.areEmpty(collections)).orElse(Map.of());
   }
 }

@@ -58,7 +58,7 @@ final class ChangedFilters {
           }
         });
     Map<Namespace, Boolean> empty =
-        endangered.isEmpty() ? Map.of() : sink.areEmpty(endangered.keySet());
+        endangered.isEmpty() ? Map.of() : sink.parts().areEmpty(endangered.keySet());
     endangered.forEach((name, before) -> {
       boolean mayHaveRows =
           before.hasDelivered()

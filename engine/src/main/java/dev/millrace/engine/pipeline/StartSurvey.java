@@ -77,7 +77,8 @@ final class StartSurvey {
         toCheck.addAll(known.names());
       }
     }
-    Map<Namespace, Boolean> emptyTables = toCheck.isEmpty() ? Map.of() : sink.areEmpty(toCheck);
+    Map<Namespace, Boolean> emptyTables =
+        toCheck.isEmpty() ? Map.of() : sink.parts().areEmpty(toCheck);
     if (contents.isEmpty()
         && history.continues()
         && history.mayBeOfOldVersion()

@@ -27,6 +27,7 @@ import dev.millrace.owner.Writer;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.parts.CollectionListing;
+import dev.millrace.sink.parts.EmptinessCheck;
 import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.source.CopyPlan;
 import dev.millrace.source.CopyPlan.Overwrite;
@@ -238,8 +239,9 @@ class PipelineStartTest {
         Optional.of(
             recording("owners", OwnerStore.class, new MemoryOwners("shop", writers, claims)));
     SinkParts parts =
-        SinkParts.NONE.withListing(
-            recording("sink", CollectionListing.class, CollectionListing.of(Set::of)));
+        SinkParts.NONE
+            .withListing(recording("sink", CollectionListing.class, CollectionListing.of(Set::of)))
+            .withEmptinessCheck(recording("sink", EmptinessCheck.class, _ -> Map.of()));
     return stub(
         "sink",
         Map.of(

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Finds empty tables: see {@link SqlSink#areEmpty}. */
+/** Finds empty tables: see {@link dev.millrace.sink.parts.EmptinessCheck}. */
 final class EmptyTables {
 
   private final Database database;

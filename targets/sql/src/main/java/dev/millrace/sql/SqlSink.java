@@ -268,7 +268,9 @@ public final class SqlSink extends TableWriter implements TimedSink {
 
   @Override
   public SinkParts parts() {
-    return SinkParts.NONE.withListing(CollectionListing.of(this::collections));
+    return SinkParts.NONE
+        .withListing(CollectionListing.of(this::collections))
+        .withEmptinessCheck(this::areEmpty);
   }
 
   /**
@@ -313,8 +315,7 @@ public final class SqlSink extends TableWriter implements TimedSink {
     return read("listing the tables in", connection -> tables.known().keySet());
   }
 
-  @Override
-  public Map<Namespace, Boolean> areEmpty(Set<Namespace> collections) {
+  private Map<Namespace, Boolean> areEmpty(Set<Namespace> collections) {
     return call(() -> new EmptyTables(database, config).among(collections));
   }
 

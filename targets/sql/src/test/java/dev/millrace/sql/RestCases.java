@@ -337,7 +337,7 @@ public abstract class RestCases extends ColumnFixture {
     deliver(order("{_id: 'a', cart: {items: [{sku: 1}]}}"));
     assertDocuments("orders", "{}");
     execute("DELETE FROM orders__cart__items");
-    assertThat(((SqlSink) sink).areEmpty(Set.of(ORDERS))).containsEntry(ORDERS, true);
+    assertThat(((SqlSink) sink).parts().areEmpty(Set.of(ORDERS))).containsEntry(ORDERS, true);
   }
 
   @Test

@@ -31,10 +31,10 @@ class CrateSinkTest extends SinkContractTest {
     Sink sink = started();
     deliver(sink, FIRST, source.insert(ORDERS, doc(1, "a")), source.insert(ITEMS, doc(1, "b")));
     Set<Namespace> all = Set.of(ORDERS, ITEMS, ELSEWHERE);
-    assertThat(sink.areEmpty(all)).isEqualTo(Map.of(ORDERS, false, ITEMS, false));
+    assertThat(sink.parts().areEmpty(all)).isEqualTo(Map.of(ORDERS, false, ITEMS, false));
 
     deliver(sink, FIRST, source.delete(ITEMS, id(1)));
-    assertThat(sink.areEmpty(all)).isEqualTo(Map.of(ORDERS, false, ITEMS, true));
+    assertThat(sink.parts().areEmpty(all)).isEqualTo(Map.of(ORDERS, false, ITEMS, true));
   }
 
   @Override

@@ -322,7 +322,7 @@ final class MongoSink extends TableWriter implements CollectionListing {
 
   @Override
   public SinkParts parts() {
-    return SinkParts.NONE.withListing(this);
+    return SinkParts.NONE.withListing(this).withEmptinessCheck(this::areEmpty);
   }
 
   /** Returns the source names that map to an existing target collection. */
@@ -338,8 +338,7 @@ final class MongoSink extends TableWriter implements CollectionListing {
         "listing the collections in", () -> collections.writtenAmong(written.ofAllPipelines()));
   }
 
-  @Override
-  public Map<Namespace, Boolean> areEmpty(Set<Namespace> sources) {
+  private Map<Namespace, Boolean> areEmpty(Set<Namespace> sources) {
     return calls.call("looking for empty collections in", () -> collections.areEmpty(sources));
   }
 
