@@ -9,38 +9,10 @@ import dev.millrace.model.Reason;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.bson.BsonValue;
 
 /** What the engine assumes of a {@link Sink} that implements only the required methods. */
 public interface SinkDefaults {
-  /**
-   * Whether the target can receive the snapshot of a collection together with its changes. Return
-   * false only for an existing table without row versions. The stream then waits for the snapshot,
-   * and {@link Change.Reset} must empty the table. Called once for each collection, after {@link
-   * Sink#fence}, possibly while a batch is in flight.
-   */
-  default boolean copiesBeside(Namespace namespace) {
-    return true;
-  }
-
-  /**
-   * Returns the collections for which {@link #copiesBeside} is false. Override it to answer for
-   * thousands of collections with one request.
-   */
-  default Set<Namespace> copiesFirst(Set<Namespace> collections) {
-    return collections.stream().filter(it -> !copiesBeside(it)).collect(Collectors.toSet());
-  }
-
-  /**
-   * Returns the collections that each of these refers to, if the target enforces foreign keys. The
-   * result must have no cycles. Snapshots then read these parent collections before their children,
-   * and remove the parents' obsolete rows after those of the children. Called when snapshots begin,
-   * possibly while a batch is in flight.
-   */
-  default Map<Namespace, Set<Namespace>> parents(Set<Namespace> collections) {
-    return Map.of();
-  }
 
   /**
    * Whether the sink needs a batch even if it is empty, to store the checkpoint again or to report

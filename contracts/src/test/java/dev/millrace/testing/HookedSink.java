@@ -16,6 +16,7 @@ import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.internal.sweep.SweepCheck;
 import dev.millrace.sink.internal.sweep.SweepingSink;
 import dev.millrace.sink.parts.SinkParts;
+import dev.millrace.sink.parts.TableConstraints;
 import dev.millrace.testing.Hooks.Point;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,17 +42,28 @@ record HookedSink(Hooks hooks, Sink inner) implements Sink, SweepingSink, Owning
 
   @Override
   public SinkParts parts() {
-    return inner.parts();
+    SinkParts all = inner.parts();
+    return all.constraints()
+        .map(it -> all.withConstraints(new HookedConstraints(hooks, it)))
+        .orElse(all);
   }
 
-  @Override
-  public Map<Namespace, Set<Namespace>> parents(Set<Namespace> collections) {
-    return inner.parents(collections);
-  }
+  private record HookedConstraints(Hooks hooks, TableConstraints inner)
+      implements TableConstraints {
+    @Override
+    public boolean allowsChangesDuringSnapshot(Namespace collection) {
+      return hooks.isBesideAnyway() || inner.allowsChangesDuringSnapshot(collection);
+    }
 
-  @Override
-  public boolean copiesBeside(Namespace namespace) {
-    return hooks.isBesideAnyway() || inner.copiesBeside(namespace);
+    @Override
+    public Set<Namespace> needingSnapshotFirst(Set<Namespace> collections) {
+      return hooks.isBesideAnyway() ? Set.of() : inner.needingSnapshotFirst(collections);
+    }
+
+    @Override
+    public Map<Namespace, Set<Namespace>> parents(Set<Namespace> collections) {
+      return inner.parents(collections);
+    }
   }
 
   @Override

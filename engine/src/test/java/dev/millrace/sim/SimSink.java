@@ -27,6 +27,7 @@ import dev.millrace.sink.internal.sweep.SweepingSink;
 import dev.millrace.sink.internal.sweep.Verdict;
 import dev.millrace.sink.parts.CollectionListing;
 import dev.millrace.sink.parts.SinkParts;
+import dev.millrace.sink.parts.TableConstraints;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -42,7 +43,7 @@ import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /** One connection to the simulated sink, with everything that can go wrong with one. */
-class SimSink implements Sink, SweepingSink {
+class SimSink implements Sink, SweepingSink, TableConstraints {
   static final long ITEM_BYTES = 20;
 
   /** A log's unit holds so many, be it full before that. */
@@ -111,12 +112,18 @@ class SimSink implements Sink, SweepingSink {
   public SinkParts parts() {
     return SinkParts.NONE
         .withListing(CollectionListing.of(this::collections))
-        .withEmptinessCheck(this::areEmpty);
+        .withEmptinessCheck(this::areEmpty)
+        .withConstraints(this);
   }
 
   @Override
-  public boolean copiesBeside(Namespace namespace) {
+  public boolean allowsChangesDuringSnapshot(Namespace namespace) {
     return !world.has(Variation.COPIES_FIRST);
+  }
+
+  @Override
+  public Set<Namespace> needingSnapshotFirst(Set<Namespace> collections) {
+    return world.has(Variation.COPIES_FIRST) ? collections : Set.of();
   }
 
   @Override

@@ -100,6 +100,14 @@ public abstract class SinkFixture {
     return Set.of();
   }
 
+  /** As the engine asks, which assumes that of a sink without constraints. */
+  protected static boolean allowsChangesDuringSnapshot(Sink sink, Namespace collection) {
+    return sink.parts()
+        .constraints()
+        .map(it -> it.allowsChangesDuringSnapshot(collection))
+        .orElse(true);
+  }
+
   /**
    * What the sink holds of a collection, by {@link CanonicalKey}, types as {@link #asHeld} leaves
    * them. Of a log, what its events come to.

@@ -224,18 +224,23 @@ public abstract class SweepContractTest extends CopyContractTest {
     Namespace begun = new Namespace("shop", "begun");
     Namespace unseen = new Namespace("shop", "unseen");
     Sink sink = started();
-    assertThat(sink.copiesBeside(begun)).isTrue();
+    assertThat(allowsChangesDuringSnapshot(sink, begun)).isTrue();
     deliver(sink, FIRST, source.insert(begun, doc(1, "a")), source.insert(ORDERS, doc(1, "a")));
     sink.close();
     Sink again = started();
     for (int time = 0; time < 2; time++) {
-      assertThat(again.copiesBeside(begun)).isTrue();
-      assertThat(again.copiesBeside(unseen)).isTrue();
-      assertThat(again.copiesBeside(ORDERS)).isEqualTo(has(Trait.COPIES_BESIDE));
-      assertThat(again.copiesFirst(Set.of(begun, unseen, ORDERS)))
+      assertThat(allowsChangesDuringSnapshot(again, begun)).isTrue();
+      assertThat(allowsChangesDuringSnapshot(again, unseen)).isTrue();
+      assertThat(allowsChangesDuringSnapshot(again, ORDERS)).isEqualTo(has(Trait.COPIES_BESIDE));
+      assertThat(
+              again
+                  .parts()
+                  .constraints()
+                  .map(it -> it.needingSnapshotFirst(Set.of(begun, unseen, ORDERS)))
+                  .orElse(Set.of()))
           .isEqualTo(has(Trait.COPIES_BESIDE) ? Set.of() : Set.of(ORDERS));
     }
     deliver(again, FIRST, source.drop(ORDERS), source.insert(ORDERS, doc(2, "b")));
-    assertThat(again.copiesBeside(ORDERS)).isTrue();
+    assertThat(allowsChangesDuringSnapshot(again, ORDERS)).isTrue();
   }
 }

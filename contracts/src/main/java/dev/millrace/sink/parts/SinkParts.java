@@ -35,6 +35,14 @@ public final class SinkParts {
     return new SinkParts(parts.with(EmptinessCheck.class, part));
   }
 
+  public Optional<TableConstraints> constraints() {
+    return parts.find(TableConstraints.class);
+  }
+
+  public SinkParts withConstraints(TableConstraints part) {
+    return new SinkParts(parts.with(TableConstraints.class, part));
+  }
+
   /** The interfaces of the parts that are present. */
   public Set<Class<?>> types() {
     return parts.types();

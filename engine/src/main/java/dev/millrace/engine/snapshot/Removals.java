@@ -126,10 +126,10 @@ final class Removals {
     boolean keeps = keepsRows(copy);
     // Even if rows must stay, send the reset marker for a suspended collection: the target needs it
     // to resume writing the table. The marker deletes nothing, as long as the table's rows have
-    // versions, which is the case if copiesBeside() is true.
+    // versions, which is the case if allowsChangesDuringSnapshot() is true.
     if (!keeps
         || sink.has(HANDLES_KEPT_ROWS)
-        || (sink.suspended().containsKey(name) && sink.copiesBeside(name))) {
+        || (sink.suspended().containsKey(name) && sink.allowsChangesDuringSnapshot(name))) {
       announcements.add(new Change.Reset(name, copy.generation(), keeps), onEmitted);
     } else {
       announcements.afterAll(onEmitted);

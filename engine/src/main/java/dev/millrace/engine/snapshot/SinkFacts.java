@@ -10,6 +10,7 @@ import dev.millrace.model.Reason;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.internal.KeptRows;
+import dev.millrace.sink.parts.SinkParts;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,18 +19,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bson.BsonValue;
 
-/** A read-only view of a fenced {@link Sink}, which caches answers for one start. */
+/** What snapshots need to know of a fenced {@link Sink}. It caches answers for one start. */
 public final class SinkFacts {
   private final Sink sink;
   private final SinkTraits traits;
+  private final SinkParts parts;
   private final boolean movesRenamed;
   private final KeptRows keptRows;
 
-  /**
-   * Whether the target can receive each collection's snapshot together with its changes. Caches
-   * {@link Sink#copiesBeside}, which may query the target.
-   */
-  private final Map<Namespace, Boolean> copiesBeside = new HashMap<>();
+  /** The answers of {@link TableConstraints#allowsChangesDuringSnapshot}, which asks the target. */
+  private final Map<Namespace, Boolean> allowsChanges = new HashMap<>();
 
   /**
    * @param operations those that the pipeline delivers
@@ -37,6 +36,7 @@ public final class SinkFacts {
   public SinkFacts(Sink sink, Set<Operation> operations) {
     this.sink = sink;
     this.traits = sink.traits();
+    this.parts = sink.parts();
     this.movesRenamed = traits.has(MOVES_RENAMED) && operations.contains(Operation.RENAME);
     this.keptRows = new KeptRows(operations, sink.keepsDropped());
   }
@@ -55,17 +55,18 @@ public final class SinkFacts {
   }
 
   /** Whether the stream may have to wait for a snapshot of this collection. */
-  boolean needsSnapshotFirst(Namespace namespace) {
-    return has(NEEDS_ORDERED_SNAPSHOTS) || !copiesBeside(namespace);
+  boolean needsSnapshotFirst(Namespace collection) {
+    return has(NEEDS_ORDERED_SNAPSHOTS) || !allowsChangesDuringSnapshot(collection);
   }
 
   /**
-   * As {@link #needsSnapshotFirst}, but false for a later snapshot that the sink does not await.
+   * Whether the stream must wait for this snapshot. Unlike {@link #needsSnapshotFirst}, it knows
+   * whether the snapshot replaces earlier records, which some sinks need not wait for.
    */
-  boolean awaits(CollectionSnapshot snapshot) {
-    return (has(NEEDS_ORDERED_SNAPSHOTS)
-            && (!has(STREAMS_DURING_LATER_SNAPSHOTS) || !snapshot.copy().replaces()))
-        || !copiesBeside(snapshot.namespace);
+  boolean streamWaitsFor(CollectionSnapshot snapshot) {
+    boolean mayBeUnordered = has(STREAMS_DURING_LATER_SNAPSHOTS) && snapshot.copy().replaces();
+    return (has(NEEDS_ORDERED_SNAPSHOTS) && !mayBeUnordered)
+        || !allowsChangesDuringSnapshot(snapshot.namespace);
   }
 
   Map<Namespace, Reason> suspended() {
@@ -77,7 +78,7 @@ public final class SinkFacts {
   }
 
   Map<Namespace, Set<Namespace>> parents(Set<Namespace> collections) {
-    return sink.parents(collections);
+    return parts.constraints().map(it -> it.parents(collections)).orElse(Map.of());
   }
 
   long deadLetters() {
@@ -88,17 +89,21 @@ public final class SinkFacts {
     return sink.rejected();
   }
 
-  /** Fills the cache of {@link #copiesBeside} with one request. */
-  void preloadCopiesBeside(Stream<Namespace> collections) {
+  /** Asks the target with one request, so that {@link #allowsChangesDuringSnapshot} needs none. */
+  void readConstraintsOf(Stream<Namespace> collections) {
     Set<Namespace> unknown =
-        collections.filter(it -> !copiesBeside.containsKey(it)).collect(Collectors.toSet());
+        collections.filter(it -> !allowsChanges.containsKey(it)).collect(Collectors.toSet());
     if (!unknown.isEmpty()) {
-      Set<Namespace> first = sink.copiesFirst(unknown);
-      unknown.forEach(it -> copiesBeside.put(it, !first.contains(it)));
+      Set<Namespace> first =
+          parts.constraints().map(it -> it.needingSnapshotFirst(unknown)).orElse(Set.of());
+      unknown.forEach(it -> allowsChanges.put(it, !first.contains(it)));
     }
   }
 
-  boolean copiesBeside(Namespace namespace) {
-    return copiesBeside.computeIfAbsent(namespace, sink::copiesBeside);
+  /** False if the collection's table cannot tell whether a snapshot row or a change is newer. */
+  boolean allowsChangesDuringSnapshot(Namespace collection) {
+    return allowsChanges.computeIfAbsent(
+        collection,
+        name -> parts.constraints().map(it -> it.allowsChangesDuringSnapshot(name)).orElse(true));
   }
 }

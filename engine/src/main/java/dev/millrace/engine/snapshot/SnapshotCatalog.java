@@ -135,8 +135,9 @@ final class SnapshotCatalog {
   /** Applies the result of a listing: begins snapshots, and handles missing collections. */
   void listed(Listing listing) {
     if (!progress.isListed()) {
-      // Cache the answers of copiesBeside() for all new collections, with one request.
-      context.sink().preloadCopiesBeside(newCollectionsIn(listing));
+      // Cache the answers of allowsChangesDuringSnapshot() for all new collections, with one
+      // request.
+      context.sink().readConstraintsOf(newCollectionsIn(listing));
     }
     unreported.keepOnly(listing.collections().keySet());
     List<CollectionSnapshot> before = new ArrayList<>(progress.all());
@@ -320,7 +321,7 @@ final class SnapshotCatalog {
     boolean replaces =
         replacesRows
             || context.sink().has(NEEDS_SNAPSHOT_MARKERS)
-            || !context.sink().copiesBeside(name);
+            || !context.sink().allowsChangesDuringSnapshot(name);
     commitPoints.withdraw("collection " + name + " needs a snapshot");
     Generation generation = newGeneration();
     CollectionSnapshot known = progress.find(name);
@@ -350,7 +351,7 @@ final class SnapshotCatalog {
    */
   private Recovery recoveryAfterReset(CollectionSnapshot it) {
     Recovery recovery = it.copy().recovery();
-    return recovery.wasComplete() && !context.sink().copiesBeside(it.namespace)
+    return recovery.wasComplete() && !context.sink().allowsChangesDuringSnapshot(it.namespace)
         ? recovery.withoutTime()
         : recovery;
   }

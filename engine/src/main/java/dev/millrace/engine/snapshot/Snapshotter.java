@@ -322,7 +322,7 @@ final class Snapshotter {
           && !each.isMissing()
           && !progress.isPaused(each.namespace)
           && !suspended.isWaiting(each.namespace)) {
-        if (sink.awaits(each)) {
+        if (sink.streamWaitsFor(each)) {
           return true;
         }
         all.remove();

@@ -27,6 +27,7 @@ import dev.millrace.sink.internal.Escalation;
 import dev.millrace.sink.internal.TimedSink;
 import dev.millrace.sink.parts.CollectionListing;
 import dev.millrace.sink.parts.SinkParts;
+import dev.millrace.sink.parts.TableConstraints;
 import dev.millrace.sql.batch.AnnouncedBatch;
 import dev.millrace.sql.batch.BatchTransaction.Parts;
 import dev.millrace.sql.batch.BatchWrite;
@@ -83,7 +84,7 @@ import org.bson.BsonValue;
  * which other connections write ({@code EarlyWrites}), can commit before their batch. A separate
  * thread writes, so that the next batch is converted meanwhile.
  */
-public final class SqlSink extends TableWriter implements TimedSink {
+public final class SqlSink extends TableWriter implements TimedSink, TableConstraints {
 
   /**
    * An idle sink checks that the database has not lost the last batch, as it can in a failover.
@@ -270,7 +271,8 @@ public final class SqlSink extends TableWriter implements TimedSink {
   public SinkParts parts() {
     return SinkParts.NONE
         .withListing(CollectionListing.of(this::collections))
-        .withEmptinessCheck(this::areEmpty);
+        .withEmptinessCheck(this::areEmpty)
+        .withConstraints(this);
   }
 
   /**
@@ -281,19 +283,15 @@ public final class SqlSink extends TableWriter implements TimedSink {
    * @throws MillraceException when the database cannot be read
    */
   @Override
-  public boolean copiesBeside(Namespace namespace) {
+  public boolean allowsChangesDuringSnapshot(Namespace namespace) {
     Catalog tables = requireCatalog();
     return !read(
         "reading the columns of a table in",
         connection -> tables.inventory().isUnversioned(namespace));
   }
 
-  /**
-   * Returns the collections whose snapshots must end before their change events are delivered:
-   * those for which {@code copiesBeside} is false.
-   */
   @Override
-  public Set<Namespace> copiesFirst(Set<Namespace> collections) {
+  public Set<Namespace> needingSnapshotFirst(Set<Namespace> collections) {
     Catalog tables = requireCatalog();
     return read(
         "reading the columns of tables in",

@@ -65,26 +65,54 @@ public abstract class OlderTableCases extends SqlFixture {
 
   @Test
   void refusesSnapshotsDuringStreamingForTablesWithoutVersions() {
-    assertThatThrownBy(() -> open().copiesBeside(ORDERS)).isInstanceOf(IllegalStateException.class);
+    assertThatThrownBy(
+            () -> open().parts().constraints().orElseThrow().allowsChangesDuringSnapshot(ORDERS))
+        .isInstanceOf(IllegalStateException.class);
     Sink sink = started();
     execute("CREATE TABLE theirs (mine TEXT)");
     makeOlder("unknown");
-    assertThat(sink.copiesBeside(ORDERS)).isFalse();
+    assertThat(sink.parts().constraints().orElseThrow().allowsChangesDuringSnapshot(ORDERS))
+        .isFalse();
     // Never seen, but there is a table that would be taken.
-    assertThat(sink.copiesBeside(new Namespace("shop", "unknown"))).isFalse();
+    assertThat(
+            sink.parts()
+                .constraints()
+                .orElseThrow()
+                .allowsChangesDuringSnapshot(new Namespace("shop", "unknown")))
+        .isFalse();
     // Its table would be another one.
-    assertThat(sink.copiesBeside(ELSEWHERE)).isTrue();
-    assertThat(sink.copiesBeside(new Namespace("shop", "new"))).isTrue();
-    assertThat(sink.copiesBeside(new Namespace("shop", "theirs"))).isTrue();
-    assertThat(sink.copiesBeside(new Namespace("shop", "millrace_state"))).isTrue();
+    assertThat(sink.parts().constraints().orElseThrow().allowsChangesDuringSnapshot(ELSEWHERE))
+        .isTrue();
+    assertThat(
+            sink.parts()
+                .constraints()
+                .orElseThrow()
+                .allowsChangesDuringSnapshot(new Namespace("shop", "new")))
+        .isTrue();
+    assertThat(
+            sink.parts()
+                .constraints()
+                .orElseThrow()
+                .allowsChangesDuringSnapshot(new Namespace("shop", "theirs")))
+        .isTrue();
+    assertThat(
+            sink.parts()
+                .constraints()
+                .orElseThrow()
+                .allowsChangesDuringSnapshot(new Namespace("shop", "millrace_state")))
+        .isTrue();
     assertThat(lines("SELECT * FROM millrace_collections")).hasSize(2);
 
     deliver(sink, source.insert(ORDERS, doc(1, "a")));
-    assertThat(sink.copiesBeside(ORDERS)).isFalse();
+    assertThat(sink.parts().constraints().orElseThrow().allowsChangesDuringSnapshot(ORDERS))
+        .isFalse();
     deliver(sink, source.drop(ORDERS), source.created(ORDERS));
-    assertThat(sink.copiesBeside(ORDERS)).isTrue();
+    assertThat(sink.parts().constraints().orElseThrow().allowsChangesDuringSnapshot(ORDERS))
+        .isTrue();
     sink.close();
-    assertFailsWith(Failure.Transient.class, () -> sink.copiesBeside(ORDERS));
+    assertFailsWith(
+        Failure.Transient.class,
+        () -> sink.parts().constraints().orElseThrow().allowsChangesDuringSnapshot(ORDERS));
   }
 
   @Test
@@ -136,7 +164,8 @@ public abstract class OlderTableCases extends SqlFixture {
     sink.close();
     execute("ALTER TABLE orders ADD COLUMN version TEXT");
     Sink again = started();
-    assertThat(again.copiesBeside(ORDERS)).isTrue();
+    assertThat(again.parts().constraints().orElseThrow().allowsChangesDuringSnapshot(ORDERS))
+        .isTrue();
     Generation next = source.generation();
     deliver(
         again,

@@ -195,7 +195,13 @@ public abstract class SoftDeletesCases extends SqlFixture {
     assertThat(lines(ROWS)).containsExactly("1|copied|null", "2|a|" + when());
     deliver(sink, source.drop(ORDERS));
     assertThat(lines(ROWS)).containsExactly("1|copied|" + when(), "2|a|" + when());
-    assertThat(sink.copiesBeside(ORDERS)).isFalse();
-    assertThat(sink.copiesBeside(new Namespace("shop", "new"))).isTrue();
+    assertThat(sink.parts().constraints().orElseThrow().allowsChangesDuringSnapshot(ORDERS))
+        .isFalse();
+    assertThat(
+            sink.parts()
+                .constraints()
+                .orElseThrow()
+                .allowsChangesDuringSnapshot(new Namespace("shop", "new")))
+        .isTrue();
   }
 }

@@ -109,7 +109,7 @@ class CrateTablesTest extends CrateFixture {
         "INSERT INTO %s (oid, data) VALUES ('1', {\"_id\" = 1}), ('2', {\"_id\" = 2}), ('3', {\"_id\" = 3})"
             .formatted(crate.quoted("orders")));
     Sink sink = started();
-    assertThat(sink.copiesBeside(ORDERS)).isTrue();
+    assertThat(sink.parts().constraints()).isEmpty();
     deliver(sink, source.update(ORDERS, doc(1, "a")), source.delete(ORDERS, id(2)));
     assertHolds(ORDERS, doc(1, "a"), json("{_id: 3}"));
     Generation next = source.generation();

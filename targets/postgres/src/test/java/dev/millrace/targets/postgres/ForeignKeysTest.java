@@ -107,7 +107,8 @@ class ForeignKeysTest extends ConstraintFixture {
     deliver(put("b", 1, 0), put("a", 1, 1));
     deliver(put("a", 1, 0), delete("b", 1));
     assertThat(letters()).isEmpty();
-    assertThat(sink.parents(Set.of())).containsEntry(collection("a"), Set.of(collection("b")));
+    assertThat(sink.parts().constraints().orElseThrow().parents(Set.of()))
+        .containsEntry(collection("a"), Set.of(collection("b")));
   }
 
   @ParameterizedTest
@@ -121,7 +122,8 @@ class ForeignKeysTest extends ConstraintFixture {
     deliver(delete("a", 1), delete("a", 2), delete("b", 1));
     assertThat(letters()).containsExactly("a2", "a9");
     assertThat(rows("b")).containsExactly("2>2");
-    assertThat(sink.parents(Set.of()).values()).allMatch(Set::isEmpty);
+    assertThat(sink.parts().constraints().orElseThrow().parents(Set.of()).values())
+        .allMatch(Set::isEmpty);
   }
 
   @Test
