@@ -9,7 +9,6 @@ import dev.millrace.model.Reason;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.bson.BsonValue;
 
 /** What the engine assumes of a {@link Sink} that implements only the required methods. */
 public interface SinkDefaults {
@@ -50,20 +49,6 @@ public interface SinkDefaults {
    */
   default List<Finding> postponedChanges() {
     return List.of();
-  }
-
-  /** The number of documents whose newest state the target has rejected. Thread-safe. */
-  default long deadLetters() {
-    return 0;
-  }
-
-  /**
-   * Returns the {@code _id}s of at most 1,000 dead letters that are worth a retry. Successive calls
-   * rotate through all of them. The engine reads these documents again and delivers them as {@link
-   * Change.Renewed}. Called after {@link Sink#fence}, possibly while a batch is in flight.
-   */
-  default Map<Namespace, List<BsonValue>> rejected() {
-    return Map.of();
   }
 
   /**

@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.bson.BsonValue;
 
 /** A sink with {@link Hooks} in it. */
 record HookedSink(Hooks hooks, Sink inner) implements Sink, SweepingSink, OwningSink {
@@ -64,16 +63,6 @@ record HookedSink(Hooks hooks, Sink inner) implements Sink, SweepingSink, Owning
     public Map<Namespace, Set<Namespace>> parents(Set<Namespace> collections) {
       return inner.parents(collections);
     }
-  }
-
-  @Override
-  public long deadLetters() {
-    return inner.deadLetters();
-  }
-
-  @Override
-  public Map<Namespace, List<BsonValue>> rejected() {
-    return inner.rejected();
   }
 
   @Override

@@ -26,6 +26,7 @@ import dev.millrace.sink.internal.sweep.SweepCheck;
 import dev.millrace.sink.internal.sweep.SweepingSink;
 import dev.millrace.sink.internal.sweep.Verdict;
 import dev.millrace.sink.parts.CollectionListing;
+import dev.millrace.sink.parts.Rejections;
 import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.sink.parts.TableConstraints;
 import java.time.Duration;
@@ -43,7 +44,7 @@ import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /** One connection to the simulated sink, with everything that can go wrong with one. */
-class SimSink implements Sink, SweepingSink, TableConstraints {
+class SimSink implements Sink, SweepingSink, TableConstraints, Rejections {
   static final long ITEM_BYTES = 20;
 
   /** A log's unit holds so many, be it full before that. */
@@ -113,7 +114,8 @@ class SimSink implements Sink, SweepingSink, TableConstraints {
     return SinkParts.NONE
         .withListing(CollectionListing.of(this::collections))
         .withEmptinessCheck(this::areEmpty)
-        .withConstraints(this);
+        .withConstraints(this)
+        .withRejections(this);
   }
 
   @Override

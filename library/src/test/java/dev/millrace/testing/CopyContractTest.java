@@ -253,7 +253,7 @@ public abstract class CopyContractTest extends ProgressContractTest {
       parcel.add(source.malformedRead(ORDERS, Generation.NONE));
       parcel.send(source.checkpoint(FIRST)).await();
       assertHolds(ORDERS, doc(1, "a"));
-      assertThat(sink.deadLetters()).isOne();
+      assertThat(sink.parts().deadLetters()).isOne();
       return;
     }
     assertFailsWith(

@@ -53,7 +53,7 @@ public abstract class DeadLetterContractTest extends RejectionFixture {
 
   protected final void assertLetters(String... expected) {
     assertThat(letters()).containsExactly(expected);
-    assertThat(sink.deadLetters()).isEqualTo(expected.length);
+    assertThat(sink.parts().deadLetters()).isEqualTo(expected.length);
   }
 
   @Test
@@ -69,7 +69,7 @@ public abstract class DeadLetterContractTest extends RejectionFixture {
     assertThat(letters()).hasSize(10).contains("orders 3 " + code(), "orders 93 " + code());
     Sink again = closedAfterwards(open(MisfitPolicy.DEAD_LETTER));
     assertThat(again.fence(TERM, Optional.empty())).contains(last);
-    assertThat(again.deadLetters()).isEqualTo(10);
+    assertThat(again.parts().deadLetters()).isEqualTo(10);
   }
 
   @Test
@@ -82,7 +82,7 @@ public abstract class DeadLetterContractTest extends RejectionFixture {
         source.insert(ORDERS, doc(4, "bad")));
     // The last accepted version stays.
     assertThat(documents(ORDERS)).containsExactly("1 a", "2 a");
-    assertThat(sink.deadLetters()).isEqualTo(4);
+    assertThat(sink.parts().deadLetters()).isEqualTo(4);
     deliver(source.update(ORDERS, doc(1, "b")), source.delete(ORDERS, new BsonInt32(2)));
     assertThat(documents(ORDERS)).containsExactly("1 b");
     assertLetters("orders 3 " + code(), "orders 4 " + code());
@@ -183,7 +183,7 @@ public abstract class DeadLetterContractTest extends RejectionFixture {
       parcel.send(source.checkpoint(TERM)).await();
     }
     assertThat(documents(ORDERS)).hasSize(rows - rejected);
-    assertThat(sink.deadLetters()).isEqualTo(rejected);
+    assertThat(sink.parts().deadLetters()).isEqualTo(rejected);
   }
 
   @Test
@@ -193,11 +193,11 @@ public abstract class DeadLetterContractTest extends RejectionFixture {
       changes.add(source.insert(ORDERS, doc(i, "bad")));
     }
     deliver(changes.toArray(new Change[0]));
-    List<BsonValue> first = sink.rejected().get(ORDERS);
-    List<BsonValue> second = sink.rejected().get(ORDERS);
+    List<BsonValue> first = sink.parts().rejections().orElseThrow().rejected().get(ORDERS);
+    List<BsonValue> second = sink.parts().rejections().orElseThrow().rejected().get(ORDERS);
     assertThat(first).hasSize(500).doesNotContainAnyElementsOf(second);
     assertThat(second).hasSize(200);
-    assertThat(sink.rejected().get(ORDERS)).isEqualTo(first);
+    assertThat(sink.parts().rejections().orElseThrow().rejected().get(ORDERS)).isEqualTo(first);
   }
 
   @Test

@@ -215,7 +215,7 @@ public abstract class DeadLetterStoreCases {
         .extracting(DeadLetter::id)
         .containsExactly("2");
     deliver(sink, new Change.Committed(new CommitPoint(source.time(), true, "", List.of())));
-    assertThat(sink.deadLetters()).isEqualTo(1);
+    assertThat(sink.parts().deadLetters()).isEqualTo(1);
     assertThat(box.discard(seen)).isZero();
   }
 
@@ -226,7 +226,9 @@ public abstract class DeadLetterStoreCases {
   }
 
   private static void beginRetry(Sink sink) {
-    assumeFalse(sink.rejected().isEmpty(), "this target has no automatic retries");
+    assumeFalse(
+        sink.parts().rejections().orElseThrow().rejected().isEmpty(),
+        "this target has no automatic retries");
   }
 
   @Test

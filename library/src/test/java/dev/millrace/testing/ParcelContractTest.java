@@ -95,7 +95,7 @@ public abstract class ParcelContractTest extends FenceContractTest {
       parcel.add(misfit);
       parcel.send(Changes.checkpoint(misfit, FIRST)).await();
       assertHolds(ORDERS, doc(1, "a"));
-      assertThat(sink.deadLetters()).isOne();
+      assertThat(sink.parts().deadLetters()).isOne();
       return;
     }
     assertFailsWith(Failure.Fatal.class, () -> parcel.add(source.malformed(ORDERS)));

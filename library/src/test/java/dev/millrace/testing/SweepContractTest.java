@@ -65,7 +65,7 @@ public abstract class SweepContractTest extends CopyContractTest {
     source.highWater();
     deliverCopy(again, COPYING, SnapshotMarkers.swept(ORDERS, resetOrders(again)));
     assertHolds(ORDERS);
-    assertThat(again.deadLetters()).isZero();
+    assertThat(again.parts().deadLetters()).isZero();
   }
 
   @Test

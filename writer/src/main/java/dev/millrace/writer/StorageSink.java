@@ -191,7 +191,7 @@ final class StorageSink extends TableWriter implements TimedSink {
 
   @Override
   public SinkParts parts() {
-    return SinkParts.NONE
+    return bookkeepingParts()
         .withListing(CollectionListing.of(this::collections))
         .withEmptinessCheck(this::areEmpty);
   }

@@ -101,7 +101,8 @@ class StorageSinkTest extends StorageContractTest {
             source.update(ORDERS, doc(2, "poison")),
             source.insert(ORDERS, doc(3, "a")));
     assertHolds(ORDERS, doc(1, "a"), doc(2, "old"), doc(3, "a"));
-    assertThat(sink.rejected()).isEqualTo(Map.of(ORDERS, List.of(id(2))));
+    assertThat(sink.parts().rejections().orElseThrow().rejected())
+        .isEqualTo(Map.of(ORDERS, List.of(id(2))));
     assertThat(sink.suspended()).isEmpty();
     try (TableView view = target.tables(PIPELINE).orElseThrow()) {
       assertThat(view.deadLetters(ORDERS, List.of("1", "2", "3"))).containsExactly("2");
@@ -115,7 +116,7 @@ class StorageSinkTest extends StorageContractTest {
         deliverPatiently(
             source.insert(ORDERS, doc(1, "poison")), source.insert(ITEMS, doc(1, "a")));
     assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
-    assertThat(sink.deadLetters()).isZero();
+    assertThat(sink.parts().deadLetters()).isZero();
     assertHolds(ITEMS, doc(1, "a"));
     try (TableView view = target.tables(PIPELINE).orElseThrow()) {
       assertThat(view.isBehind(ORDERS)).isTrue();
@@ -149,7 +150,7 @@ class StorageSinkTest extends StorageContractTest {
     Sink sink = started();
     deliver(sink, FIRST, changes);
     assertHolds(ITEMS, doc(1, "order"));
-    assertThat(sink.rejected()).containsOnlyKeys(ITEMS);
+    assertThat(sink.parts().rejections().orElseThrow().rejected()).containsOnlyKeys(ITEMS);
   }
 
   @Test

@@ -43,6 +43,14 @@ public final class SinkParts {
     return new SinkParts(parts.with(TableConstraints.class, part));
   }
 
+  public Optional<Rejections> rejections() {
+    return parts.find(Rejections.class);
+  }
+
+  public SinkParts withRejections(Rejections part) {
+    return new SinkParts(parts.with(Rejections.class, part));
+  }
+
   /** The interfaces of the parts that are present. */
   public Set<Class<?>> types() {
     return parts.types();
@@ -62,5 +70,9 @@ public final class SinkParts {
 
   public Map<Namespace, Boolean> areEmpty(Set<Namespace> collections) {
     return emptinessCheck().map(it -> it.areEmpty(collections)).orElse(Map.of());
+  }
+
+  public long deadLetters() {
+    return rejections().map(Rejections::deadLetters).orElse(0L);
   }
 }

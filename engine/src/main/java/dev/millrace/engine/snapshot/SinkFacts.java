@@ -10,6 +10,7 @@ import dev.millrace.model.Reason;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.internal.KeptRows;
+import dev.millrace.sink.parts.Rejections;
 import dev.millrace.sink.parts.SinkParts;
 import java.util.HashMap;
 import java.util.List;
@@ -82,11 +83,11 @@ public final class SinkFacts {
   }
 
   long deadLetters() {
-    return sink.deadLetters();
+    return parts.deadLetters();
   }
 
   Map<Namespace, List<BsonValue>> deadLettersToRetry() {
-    return sink.rejected();
+    return parts.rejections().map(Rejections::rejected).orElse(Map.of());
   }
 
   /** Asks the target with one request, so that {@link #allowsChangesDuringSnapshot} needs none. */

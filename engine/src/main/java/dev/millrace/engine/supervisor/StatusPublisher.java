@@ -91,7 +91,7 @@ final class StatusPublisher {
             status.runs(),
             run.opened().term(),
             run.copy(),
-            sink.deadLetters(),
+            sink.parts().deadLetters(),
             sink.missingValues());
     status = status.afterRun(keepsView ? ended.copy() : CopyView.NONE, ended);
   }

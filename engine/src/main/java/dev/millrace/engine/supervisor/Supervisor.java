@@ -21,6 +21,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.internal.TimedSink;
+import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.source.internal.views.ViewState;
 import java.time.Instant;
 import java.util.List;
@@ -180,7 +181,7 @@ public final class Supervisor implements AutoCloseable {
 
   /** The number of dead letters; 0 while the pipeline is not running. */
   public long deadLetters() {
-    return sink().map(Sink::deadLetters).orElse(0L);
+    return sinkParts().deadLetters();
   }
 
   /**
@@ -214,6 +215,10 @@ public final class Supervisor implements AutoCloseable {
 
   private Optional<Sink> sink() {
     return loop.running().map(it -> it.opened().sink());
+  }
+
+  private SinkParts sinkParts() {
+    return loop.running().map(it -> it.opened().sink().parts()).orElse(SinkParts.NONE);
   }
 
   /** How the pipeline keeps its views current; empty while it does not run. */

@@ -11,6 +11,7 @@ import dev.millrace.model.Term;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Parcel;
+import dev.millrace.sink.parts.Rejections;
 import dev.millrace.sink.parts.SinkParts;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -40,7 +41,7 @@ class DeadLetterRetriesTest {
           });
 
   /** Has rejected so many documents. */
-  private static final class Rejecting implements Sink {
+  private static final class Rejecting implements Sink, Rejections {
     long count;
 
     @Override
@@ -55,7 +56,7 @@ class DeadLetterRetriesTest {
 
     @Override
     public SinkParts parts() {
-      return SinkParts.NONE;
+      return SinkParts.NONE.withRejections(this);
     }
 
     @Override

@@ -269,7 +269,7 @@ public final class SqlSink extends TableWriter implements TimedSink, TableConstr
 
   @Override
   public SinkParts parts() {
-    return SinkParts.NONE
+    return bookkeepingParts()
         .withListing(CollectionListing.of(this::collections))
         .withEmptinessCheck(this::areEmpty)
         .withConstraints(this);

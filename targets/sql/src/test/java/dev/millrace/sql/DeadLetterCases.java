@@ -164,6 +164,6 @@ public abstract class DeadLetterCases extends DeadLetterContractTest {
     RawValue raw = RawValue.of(now);
     deliver(new Change.Renewed(ORDERS, RawValue.of(new BsonInt32(1)), raw, source.time()));
     assertThat(documents(ORDERS)).containsExactly("1 good");
-    assertThat(sink.deadLetters()).isEqualTo(1);
+    assertThat(sink.parts().deadLetters()).isEqualTo(1);
   }
 }

@@ -15,6 +15,8 @@ import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.internal.RecoveringSink;
 import dev.millrace.sink.internal.sweep.SweepCheck;
 import dev.millrace.sink.internal.sweep.SweepingSink;
+import dev.millrace.sink.parts.Rejections;
+import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.table.TableOptions;
 import java.util.Map;
 import java.util.Optional;
@@ -26,7 +28,8 @@ import java.util.Set;
  * fence}, which takes the pipeline over from a former leader, and passes each batch to {@link
  * BatchSteps}.
  */
-public abstract class TableWriter implements Sink, RecoveringSink, SweepingSink, OwningSink {
+public abstract class TableWriter
+    implements Sink, RecoveringSink, SweepingSink, OwningSink, Rejections {
   /** What {@link BatchSteps} does for every subclass. */
   protected static final SinkTraits OF_TABLES = SinkTraits.NONE.with(SWEEPS, HANDLES_KEPT_ROWS);
 
@@ -43,6 +46,11 @@ public abstract class TableWriter implements Sink, RecoveringSink, SweepingSink,
 
   /** Closes the connections, and unblocks every call that waits for the target. Thread-safe. */
   protected abstract void disconnect();
+
+  /** Returns the parts that the {@link #books} provide. A subclass adds its own. */
+  protected final SinkParts bookkeepingParts() {
+    return SinkParts.NONE.withRejections(this);
+  }
 
   @Override
   public final void checkSweepsWith(SweepCheck check) {

@@ -64,24 +64,24 @@ class CrateDeadLettersTest extends CrateFixture {
   @Test
   void removesADeadLetterWithALaterAcceptedVersionOrADelete() {
     deliver(sink, bad(1), bad(2), bad(3), bad(4));
-    assertThat(sink.deadLetters()).isEqualTo(4);
+    assertThat(sink.parts().deadLetters()).isEqualTo(4);
     deliver(
         sink,
         source.update(ORDERS, json("{_id: 1, n: 2}")),
         source.delete(ORDERS, new BsonInt32(2)),
         source.update(ORDERS, json("{_id: 3, n: 'y'}")));
-    assertThat(sink.deadLetters()).isEqualTo(2);
+    assertThat(sink.parts().deadLetters()).isEqualTo(2);
     assertThat(ids()).containsExactly("shop.orders 3", "shop.orders 4");
     // Whoever starts anew knows of them.
     sink = reopened();
-    assertThat(sink.deadLetters()).isEqualTo(2);
+    assertThat(sink.parts().deadLetters()).isEqualTo(2);
     deliver(
         sink,
         new Change.Renewed(
             ORDERS, RawValue.of(new BsonInt32(3)), RawValue.of(json("{_id: 3, n: 5}")), 1),
         new Change.Renewed(ORDERS, RawValue.of(new BsonInt32(4)), null, 1));
     assertThat(ids()).isEmpty();
-    assertThat(sink.deadLetters()).isZero();
+    assertThat(sink.parts().deadLetters()).isZero();
     assertHolds(ORDERS, json("{_id: 0, n: 1}"), json("{_id: 1, n: 2}"), json("{_id: 3, n: 5}"));
   }
 
@@ -143,7 +143,7 @@ class CrateDeadLettersTest extends CrateFixture {
     Change rename = source.rename(ORDERS, ITEMS);
     deliver(sink, rename);
     assertThat(ids()).containsExactly("shop.items 1");
-    assertThat(sink.deadLetters()).isEqualTo(1);
+    assertThat(sink.parts().deadLetters()).isEqualTo(1);
     deliver(reopened(), rename);
     assertThat(ids()).containsExactly("shop.items 1");
     deliver(sink, source.drop(ITEMS));
@@ -181,7 +181,7 @@ class CrateDeadLettersTest extends CrateFixture {
     }
     assertThat(ids()).containsExactly("shop.orders 1");
     deliver(sink, new Change.Committed(new CommitPoint(source.time(), true, "", List.of())));
-    assertThat(sink.deadLetters()).isEqualTo(1);
+    assertThat(sink.parts().deadLetters()).isEqualTo(1);
   }
 
   @Test
@@ -212,7 +212,7 @@ class CrateDeadLettersTest extends CrateFixture {
           .singleElement()
           .satisfies(letter -> assertThat(letter.code()).isEqualTo("MR-SINK-MALFORMED"));
     }
-    assertThat(sink.deadLetters()).isEqualTo(1);
+    assertThat(sink.parts().deadLetters()).isEqualTo(1);
   }
 
   @Test
@@ -225,14 +225,16 @@ class CrateDeadLettersTest extends CrateFixture {
     deliver(sink, bad(1), bad(2));
     try (DeadLetterStore store = box()) {
       List<DeadLetter> before = store.page(DeadLetterFilter.ALL, Optional.empty(), 10);
-      assertThat(sink.rejected().get(ORDERS)).containsExactly(new BsonInt32(1), new BsonInt32(2));
+      assertThat(sink.parts().rejections().orElseThrow().rejected().get(ORDERS))
+          .containsExactly(new BsonInt32(1), new BsonInt32(2));
       store.discard(List.of(before.getLast()));
       deliver(sink, retry(1), retry(2));
       assertThat(store.newest(10)).containsExactly(before.getFirst());
     }
 
     crate.run("ALTER TABLE %s DROP COLUMN data['n']".formatted(table(ORDERS)));
-    assertThat(sink.rejected().get(ORDERS)).containsExactly(new BsonInt32(1));
+    assertThat(sink.parts().rejections().orElseThrow().rejected().get(ORDERS))
+        .containsExactly(new BsonInt32(1));
     deliver(sink, retry(1));
     assertThat(ids()).isEmpty();
     assertThat(documents(ORDERS)).containsKey("1");
@@ -241,8 +243,20 @@ class CrateDeadLettersTest extends CrateFixture {
   @Test
   void retriesNothingIfARejectionCouldStopThePipeline() {
     deliver(sink, bad(1));
-    assertThat(started(CrateObjects.DYNAMIC, OnMisfit.TEXT).rejected()).containsOnlyKeys(ORDERS);
-    assertThat(started(CrateObjects.DYNAMIC, OnMisfit.STOP).rejected()).isEmpty();
+    assertThat(
+            started(CrateObjects.DYNAMIC, OnMisfit.TEXT)
+                .parts()
+                .rejections()
+                .orElseThrow()
+                .rejected())
+        .containsOnlyKeys(ORDERS);
+    assertThat(
+            started(CrateObjects.DYNAMIC, OnMisfit.STOP)
+                .parts()
+                .rejections()
+                .orElseThrow()
+                .rejected())
+        .isEmpty();
   }
 
   @Test
@@ -262,7 +276,7 @@ class CrateDeadLettersTest extends CrateFixture {
     String select =
         "SELECT version, deleted_at::TEXT FROM %s WHERE oid = '1'".formatted(table(ORDERS));
     List<List<String>> before = crate.query(select);
-    assertThat(sink.rejected()).containsOnlyKeys(ORDERS);
+    assertThat(sink.parts().rejections().orElseThrow().rejected()).containsOnlyKeys(ORDERS);
     deliver(sink, retry(1));
     assertThat(crate.query(select)).hasSize(1).isEqualTo(before);
   }

@@ -268,7 +268,7 @@ class CrateTablesTest extends CrateFixture {
     deliver(sink, SnapshotMarkers.reset(ORDERS, next), SnapshotMarkers.swept(ORDERS, next));
     assertThat(count("true")).isEqualTo("1");
     assertHolds(ORDERS, doc(1, "a"));
-    assertThat(sink.rejected()).containsOnlyKeys(ORDERS);
+    assertThat(sink.parts().rejections().orElseThrow().rejected()).containsOnlyKeys(ORDERS);
   }
 
   @Test

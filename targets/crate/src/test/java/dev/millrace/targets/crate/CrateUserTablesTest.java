@@ -152,7 +152,7 @@ class CrateUserTablesTest extends CrateFixture {
         source.update(ORDERS, json("{_id: 4, n: 1}")));
     deliver(sink, first);
     assertThat(readings(live)).containsExactly("1 1 1", "2 2 1");
-    assertThat(sink.deadLetters()).as("the document without a date").isEqualTo(1);
+    assertThat(sink.parts().deadLetters()).as("the document without a date").isEqualTo(1);
     assertThat(rows("orders", "oid", "true")).hasSize(softDeletes ? 4 : 2);
 
     Generation next = source.generation();
@@ -162,7 +162,7 @@ class CrateUserTablesTest extends CrateFixture {
         reading(4, 1, 2),
         SnapshotMarkers.swept(ORDERS, next));
     assertThat(readings(live)).containsExactly("4 1 2");
-    assertThat(sink.deadLetters()).isZero();
+    assertThat(sink.parts().deadLetters()).isZero();
   }
 
   @Test

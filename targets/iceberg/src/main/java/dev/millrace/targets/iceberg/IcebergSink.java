@@ -233,7 +233,7 @@ final class IcebergSink extends TableWriter implements BufferingSink, SeizingSin
 
   @Override
   public SinkParts parts() {
-    return SinkParts.NONE.withListing(CollectionListing.of(this::collections));
+    return bookkeepingParts().withListing(CollectionListing.of(this::collections));
   }
 
   @Override

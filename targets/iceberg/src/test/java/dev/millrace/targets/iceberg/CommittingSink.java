@@ -92,11 +92,6 @@ record CommittingSink(IcebergSink sink) implements Sink, SweepingSink {
   }
 
   @Override
-  public long deadLetters() {
-    return sink.deadLetters();
-  }
-
-  @Override
   public void close() {
     sink.close();
   }

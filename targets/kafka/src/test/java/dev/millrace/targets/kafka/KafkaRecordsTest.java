@@ -300,7 +300,7 @@ class KafkaRecordsTest {
     assertThat(records(config, orders))
         .extracting(record -> Topics.text(record.key()))
         .containsExactly("1", "3");
-    assertThat(sink.deadLetters()).isEqualTo(2);
+    assertThat(sink.parts().deadLetters()).isEqualTo(2);
     try (DeadLetterStore store = config.deadLetters("test").orElseThrow()) {
       List<DeadLetter> letters = store.page(DeadLetterFilter.ALL, Optional.empty(), 10);
       assertThat(letters).extracting(DeadLetter::id).containsExactly("2", "4");
@@ -311,7 +311,7 @@ class KafkaRecordsTest {
       assertThat(store.countByCollection().values()).containsExactly(2L);
 
       deliver(sink, source.update(orders, doc(2, "small")));
-      assertThat(sink.deadLetters()).isOne();
+      assertThat(sink.parts().deadLetters()).isOne();
       assertThat(store.discard(letters)).isOne();
       assertThat(store.count(DeadLetterFilter.ALL)).isZero();
     }
@@ -319,7 +319,7 @@ class KafkaRecordsTest {
         sink,
         new Change.Committed(
             new dev.millrace.model.CommitPoint(source.time(), true, "", List.of())));
-    assertThat(sink.deadLetters()).isZero();
+    assertThat(sink.parts().deadLetters()).isZero();
   }
 
   @Test
@@ -365,12 +365,13 @@ class KafkaRecordsTest {
     deliver(sink, source.insert(orders, large), source.rename(orders, items));
     try (DeadLetterStore store = config.deadLetters("test").orElseThrow()) {
       List<DeadLetter> before = store.newest(2);
-      assertThat(sink.rejected()).containsExactly(Map.entry(items, List.of(new BsonInt32(1))));
+      assertThat(sink.parts().rejections().orElseThrow().rejected())
+          .containsExactly(Map.entry(items, List.of(new BsonInt32(1))));
       deliver(sink, new Change.Renewed(items, id, RawValue.of(large), source.time()));
       assertThat(store.newest(2)).hasSize(1).isEqualTo(before);
 
       sink = sink(config);
-      assertThat(sink.rejected()).containsOnlyKeys(items);
+      assertThat(sink.parts().rejections().orElseThrow().rejected()).containsOnlyKeys(items);
       deliver(sink, new Change.Renewed(items, id, RawValue.of(doc(1, "small")), source.time()));
       assertThat(store.newest(2)).isEmpty();
     }

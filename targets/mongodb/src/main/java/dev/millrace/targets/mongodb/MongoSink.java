@@ -322,7 +322,7 @@ final class MongoSink extends TableWriter implements CollectionListing {
 
   @Override
   public SinkParts parts() {
-    return SinkParts.NONE.withListing(this).withEmptinessCheck(this::areEmpty);
+    return bookkeepingParts().withListing(this).withEmptinessCheck(this::areEmpty);
   }
 
   /** Returns the source names that map to an existing target collection. */

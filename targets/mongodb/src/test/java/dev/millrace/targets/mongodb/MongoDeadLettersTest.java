@@ -120,7 +120,7 @@ class MongoDeadLettersTest extends DeadLetterContractTest {
     changes.add(source.insert(ORDERS, doc(2, "a")));
     deliver(changes.toArray(new Change[0]));
     assertThat(documents(ORDERS)).containsExactly("2 a");
-    assertThat(sink.deadLetters()).isEqualTo(10);
+    assertThat(sink.parts().deadLetters()).isEqualTo(10);
   }
 
   @Test
@@ -153,7 +153,7 @@ class MongoDeadLettersTest extends DeadLetterContractTest {
       deliver(copied);
     }
     assertThat(documents(ITEMS)).hasSize(3_500);
-    assertThat(sink.deadLetters()).isEqualTo(500);
+    assertThat(sink.parts().deadLetters()).isEqualTo(500);
   }
 
   @Test

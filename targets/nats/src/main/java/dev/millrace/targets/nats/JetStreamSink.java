@@ -22,6 +22,7 @@ import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.sink.internal.RecoveringSink;
+import dev.millrace.sink.parts.Rejections;
 import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.targets.nats.connection.NatsSession;
 import dev.millrace.targets.nats.deadletters.DeadLetterMessages;
@@ -77,7 +78,7 @@ import org.slf4j.LoggerFactory;
  * <p>The sink never reconnects. It fails if the outcome of a write is unknown, and the next start
  * reads the position from the stream.
  */
-public final class JetStreamSink implements Sink, RecoveringSink, ExclusiveSink {
+public final class JetStreamSink implements Sink, RecoveringSink, ExclusiveSink, Rejections {
   private static final Logger LOG = LoggerFactory.getLogger(JetStreamSink.class);
 
   private final NatsTarget config;
@@ -320,7 +321,7 @@ public final class JetStreamSink implements Sink, RecoveringSink, ExclusiveSink 
 
   @Override
   public SinkParts parts() {
-    return SinkParts.NONE;
+    return SinkParts.NONE.withRejections(this);
   }
 
   @Override

@@ -327,6 +327,6 @@ class GatewayTest extends SearchFixture {
             .toArray(String[]::new));
 
     assertThat(live.ids("orders")).hasSize(19).doesNotContain("7");
-    assertThat(sink.deadLetters()).isOne();
+    assertThat(sink.parts().deadLetters()).isOne();
   }
 }

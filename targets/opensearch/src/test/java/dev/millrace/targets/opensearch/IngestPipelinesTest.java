@@ -46,6 +46,6 @@ class IngestPipelinesTest extends SearchFixture {
   void reportsADroppedDocument() {
     insert("{_id: 2, hidden: true}");
 
-    assertThat(sink.deadLetters()).isOne();
+    assertThat(sink.parts().deadLetters()).isOne();
   }
 }

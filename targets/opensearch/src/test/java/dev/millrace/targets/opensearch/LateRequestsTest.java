@@ -107,6 +107,6 @@ class LateRequestsTest extends SearchFixture implements HttpFaults.Protocol {
     insert("{_id: 2}");
 
     assertThat(live.ids("orders")).containsExactly("1", "2");
-    assertThat(sink.deadLetters()).isZero();
+    assertThat(sink.parts().deadLetters()).isZero();
   }
 }

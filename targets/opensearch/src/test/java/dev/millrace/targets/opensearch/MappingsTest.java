@@ -125,7 +125,7 @@ class MappingsTest extends SearchFixture {
                 .map(it -> live.fields("orders").path(it).path("type").asString()))
         .containsExactly("keyword", "double", "integer");
     assertThat(named()).containsOnlyKeys("name", "n_sold");
-    assertThat(sink.deadLetters()).isZero();
+    assertThat(sink.parts().deadLetters()).isZero();
   }
 
   /** Each edge value meets each type: Millrace's own, and those that a server guesses. */

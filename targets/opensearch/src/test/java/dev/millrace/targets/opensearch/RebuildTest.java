@@ -131,7 +131,7 @@ class RebuildTest extends SearchFixture {
         .doesNotContain("tea");
     assertThat(live.call("GET ~*").propertyNames()).containsExactly(live.prefix + "orders");
     assertThat(live.find("orders", "{match: {name: 'tea'}}")).containsExactly("1", "2");
-    assertThat(sink.deadLetters()).isZero();
+    assertThat(sink.parts().deadLetters()).isZero();
   }
 
   @Test

@@ -87,7 +87,7 @@ class PostgresEncodingTest {
           new Change.Committed(
               new CommitPoint(0, false, "shop.čaj needs a snapshot", List.of("shop.čaj"))));
       parcel.send(source.checkpoint(TERM).with(CopyState.NEW)).await();
-      assertThat(sink.deadLetters()).isEqualTo(expected);
+      assertThat(sink.parts().deadLetters()).isEqualTo(expected);
       assertThat(sink.parts().collections()).contains(new Namespace("shop", "čaj"));
     }
     assertThat(lines("SELECT document ->> 'name' FROM orders"))

@@ -184,7 +184,7 @@ class PostgresLargeTableTest extends ColumnFixture {
 
   private void assertRows(String from, int expected) {
     assertThat(sink.suspended()).isEmpty();
-    assertThat(sink.deadLetters()).isZero();
+    assertThat(sink.parts().deadLetters()).isZero();
     assertThat(lines("SELECT count(*) FROM " + from)).containsExactly(Integer.toString(expected));
   }
 }

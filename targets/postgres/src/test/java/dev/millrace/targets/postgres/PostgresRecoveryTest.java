@@ -62,7 +62,7 @@ class PostgresRecoveryTest extends RecoveryCases {
     deliverAfterReconnecting(put(ORDERS, 1, "bad"), put(ORDERS, 2, "good"));
 
     assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
-    assertThat(sink.deadLetters()).isZero();
+    assertThat(sink.parts().deadLetters()).isZero();
   }
 
   @Test

@@ -63,7 +63,7 @@ class PostgresTimeLimitTest {
       }
       parcel.send(source.checkpoint(TERM).with(CopyStates.copied(ORDERS))).await();
       assertThat(sink.suspended()).isEmpty();
-      assertThat(sink.deadLetters()).isZero();
+      assertThat(sink.parts().deadLetters()).isZero();
     }
     assertThat(reading.lines("SELECT count(*) FROM orders")).containsExactly("200");
     assertThat(reading.lines("SELECT is_called FROM cancelled")).containsExactly("t");

@@ -318,7 +318,7 @@ class SideConnectionsTest {
     finish(sendToGates(4));
 
     assertThat(reading.count(ORDERS)).isEqualTo(16);
-    assertThat(sinks.getLast().deadLetters()).isEqualTo(2);
+    assertThat(sinks.getLast().parts().deadLetters()).isEqualTo(2);
     assertThat(sinks.getLast().mismatches()).isEqualTo(1);
   }
 

@@ -177,7 +177,7 @@ class SnapshotCopyTest {
 
     deliver(rows(1_000, 1_600));
 
-    assertThat(sink.deadLetters()).isEqualTo(1);
+    assertThat(sink.parts().deadLetters()).isEqualTo(1);
     assertThat(reading.count(ORDERS)).isEqualTo(600);
   }
 

@@ -29,6 +29,7 @@ import dev.millrace.sink.internal.Suspensions;
 import dev.millrace.sink.internal.sweep.SweepCheck;
 import dev.millrace.sink.internal.sweep.SweepingSink;
 import dev.millrace.sink.parts.CollectionListing;
+import dev.millrace.sink.parts.Rejections;
 import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.table.DataMark;
 import dev.millrace.targets.kafka.client.Clients;
@@ -79,7 +80,7 @@ import org.slf4j.LoggerFactory;
  * state, which shows whether the last transaction was committed.
  */
 public final class KafkaSink
-    implements Sink, RecoveringSink, SweepingSink, SeizingSink, ExclusiveSink {
+    implements Sink, RecoveringSink, SweepingSink, SeizingSink, ExclusiveSink, Rejections {
   private static final Logger LOG = LoggerFactory.getLogger(KafkaSink.class);
 
   private final KafkaSettings config;
@@ -374,7 +375,7 @@ public final class KafkaSink
 
   @Override
   public SinkParts parts() {
-    return SinkParts.NONE.withListing(CollectionListing.of(this::collections));
+    return SinkParts.NONE.withListing(CollectionListing.of(this::collections)).withRejections(this);
   }
 
   /**
