@@ -72,7 +72,8 @@ public record Trial(String pipeline, Optional<Stored> stored, List<Change.Read> 
       batch.add(left.removeFirst());
       checkpoint = batch.send(checkpoint).await();
     }
-    sink.suspended()
+    sink.parts()
+        .suspended()
         .forEach((name, reason) ->
             errors.add(
                 Warning.of(

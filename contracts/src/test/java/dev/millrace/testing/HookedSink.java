@@ -3,7 +3,6 @@ package dev.millrace.testing;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
-import dev.millrace.model.Reason;
 import dev.millrace.model.Term;
 import dev.millrace.owner.FilledTable;
 import dev.millrace.owner.OwnerStore;
@@ -73,11 +72,6 @@ record HookedSink(Hooks hooks, Sink inner) implements Sink, SweepingSink, Owning
   @Override
   public boolean keepsDropped() {
     return inner.keepsDropped();
-  }
-
-  @Override
-  public Map<Namespace, Reason> suspended() {
-    return inner.suspended();
   }
 
   @Override
@@ -157,16 +151,6 @@ record HookedSink(Hooks hooks, Sink inner) implements Sink, SweepingSink, Owning
         return durable;
       };
     }
-  }
-
-  @Override
-  public Map<Namespace, String> bookmarks() {
-    return inner.bookmarks();
-  }
-
-  @Override
-  public void continuesFrom(Checkpoint stored, Set<Namespace> resumed) {
-    inner.continuesFrom(stored, resumed);
   }
 
   @Override

@@ -28,6 +28,7 @@ import dev.millrace.sink.internal.sweep.Verdict;
 import dev.millrace.sink.parts.CollectionListing;
 import dev.millrace.sink.parts.Rejections;
 import dev.millrace.sink.parts.SinkParts;
+import dev.millrace.sink.parts.Suspending;
 import dev.millrace.sink.parts.TableConstraints;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -44,7 +45,7 @@ import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /** One connection to the simulated sink, with everything that can go wrong with one. */
-class SimSink implements Sink, SweepingSink, TableConstraints, Rejections {
+class SimSink implements Sink, SweepingSink, TableConstraints, Rejections, Suspending {
   static final long ITEM_BYTES = 20;
 
   /** A log's unit holds so many, be it full before that. */
@@ -115,7 +116,8 @@ class SimSink implements Sink, SweepingSink, TableConstraints, Rejections {
         .withListing(CollectionListing.of(this::collections))
         .withEmptinessCheck(this::areEmpty)
         .withConstraints(this)
-        .withRejections(this);
+        .withRejections(this)
+        .withSuspending(this);
   }
 
   @Override

@@ -60,13 +60,16 @@ public abstract class SecondOpinionContractTest extends SweepContractTest {
     assertHolds(ORDERS, doc(1, "b"), doc(2, "a"), doc(3, "a"));
     sink.close();
     Sink again = startedWith(documents);
-    assertThat(again.suspended().get(ORDERS)).asString().contains("MR-SWEEP-REFUSED", "_id 2");
-    assertThat(again.suspended().get(ORDERS).root().kind()).isEqualTo(Reason.Kind.SWEEP_REFUSED);
+    assertThat(again.parts().suspended().get(ORDERS))
+        .asString()
+        .contains("MR-SWEEP-REFUSED", "_id 2");
+    assertThat(again.parts().suspended().get(ORDERS).root().kind())
+        .isEqualTo(Reason.Kind.SWEEP_REFUSED);
 
     deliverCopy(again, COPYING, SnapshotMarkers.swept(ORDERS, snapshotOf(again, 1, 2)));
 
     assertHolds(ORDERS, doc(1, "b"), doc(2, "b"));
-    assertThat(again.suspended()).isEmpty();
+    assertThat(again.parts().suspended()).isEmpty();
   }
 
   @Test
@@ -87,7 +90,7 @@ public abstract class SecondOpinionContractTest extends SweepContractTest {
     deliverCopy(sink, COPYING, SnapshotMarkers.swept(ORDERS, snapshotOf(sink, 1)));
 
     assertHolds(ORDERS, doc(1, "b"), doc(2, "a"));
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
   }
 
   @Test
@@ -108,6 +111,6 @@ public abstract class SecondOpinionContractTest extends SweepContractTest {
     Sink again = startedWith(new SourceIds().has(1));
     deliverCopy(again, COPYING, end);
     assertHolds(ORDERS, doc(1, "b"));
-    assertThat(again.suspended()).isEmpty();
+    assertThat(again.parts().suspended()).isEmpty();
   }
 }

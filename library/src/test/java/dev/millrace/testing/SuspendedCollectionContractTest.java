@@ -78,8 +78,8 @@ public abstract class SuspendedCollectionContractTest extends RejectionFixture {
   void leavesOneCollectionOutAndWritesTheOthers() {
     deliver(source.update(ORDERS, doc(1, "b")), source.insert(ITEMS, doc(2, "b")));
     assertThat(documents(ITEMS)).containsExactly("1 a", "2 b");
-    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
-    assertThat(sink.suspended().get(ORDERS)).asString().contains(reason());
+    assertThat(sink.parts().suspended()).containsOnlyKeys(ORDERS);
+    assertThat(sink.parts().suspended().get(ORDERS)).asString().contains(reason());
     repairOrders();
     deliver(source.insert(ORDERS, doc(2, "b")), source.insert(ITEMS, doc(3, "c")));
     assertThat(documents(ORDERS)).containsExactly("1 a");
@@ -89,9 +89,9 @@ public abstract class SuspendedCollectionContractTest extends RejectionFixture {
   @Test
   void remembersSuspendedCollectionsAfterARestart() {
     deliver(source.update(ORDERS, doc(1, "b")));
-    Reason reason = sink.suspended().get(ORDERS);
+    Reason reason = sink.parts().suspended().get(ORDERS);
     reopen();
-    assertThat(sink.suspended()).containsEntry(ORDERS, reason);
+    assertThat(sink.parts().suspended()).containsEntry(ORDERS, reason);
     repairOrders();
     deliver(source.update(ORDERS, doc(1, "c")));
     assertThat(documents(ORDERS)).containsExactly("1 a");
@@ -101,14 +101,14 @@ public abstract class SuspendedCollectionContractTest extends RejectionFixture {
   void resumesFromItsBookmarkUnlessValuesMayBeLost() {
     Checkpoint before = deliver(sink, COPIED);
     Change missed = source.update(ORDERS, doc(1, "b"));
-    sink.continuesFrom(before, Set.of());
+    sink.parts().suspending().orElseThrow().continuesFrom(before, Set.of());
     deliver(missed);
     reopen();
-    assertThat(sink.bookmarks().get(ORDERS))
+    assertThat(sink.parts().bookmarks().get(ORDERS))
         .isEqualTo(breakingLosesValues() ? null : Bookmark.after(before, ORDERS));
 
     repairOrders();
-    sink.continuesFrom(before, Set.of(ORDERS));
+    sink.parts().suspending().orElseThrow().continuesFrom(before, Set.of(ORDERS));
     deliver();
     reopen();
     deliver(missed);
@@ -121,14 +121,14 @@ public abstract class SuspendedCollectionContractTest extends RejectionFixture {
     deliver(inserted, source.delete(ORDERS, new BsonInt32(1)));
     deliver(SnapshotMarkers.reset(ORDERS, next()));
     deliver(source.insert(ORDERS, doc(3, "c")));
-    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(ORDERS);
 
     repairOrders();
     Generation generation = next();
     deliver(SnapshotMarkers.reset(ORDERS, generation));
     deliver(source.read(ORDERS, doc(3, "c"), generation));
     deliver(SnapshotMarkers.swept(ORDERS, generation), source.insert(ORDERS, doc(4, "d")));
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
     assertThat(documents(ORDERS)).containsExactly("3 c", "4 d");
   }
 
@@ -139,7 +139,7 @@ public abstract class SuspendedCollectionContractTest extends RejectionFixture {
     repairOrders();
     deliver(SnapshotMarkers.reset(ORDERS, before));
     deliver(source.read(ORDERS, doc(1, "b"), before));
-    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(ORDERS);
     assertThat(documents(ORDERS)).containsExactly("1 a");
   }
 
@@ -148,7 +148,7 @@ public abstract class SuspendedCollectionContractTest extends RejectionFixture {
     deliver(source.update(ORDERS, doc(1, "b")));
     repairOrders();
     deliver(source.drop(ORDERS));
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
     deliver(source.insert(ORDERS, doc(5, "new")));
     assertThat(documents(ORDERS)).containsExactly("5 new");
   }
@@ -158,7 +158,7 @@ public abstract class SuspendedCollectionContractTest extends RejectionFixture {
     deliver(source.update(ORDERS, doc(1, "b")));
     repairOrders();
     deliver(source.rename(ORDERS, SALES), source.insert(ITEMS, doc(2, "b")));
-    assertThat(sink.suspended()).containsOnlyKeys(SALES);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(SALES);
     assertThat(documents(ITEMS)).hasSize(2);
   }
 
@@ -167,8 +167,8 @@ public abstract class SuspendedCollectionContractTest extends RejectionFixture {
     repairOrders();
     String reason = takeNameOfSales();
     deliver(source.insert(SALES, doc(7, "a")), source.insert(ITEMS, doc(2, "b")));
-    assertThat(sink.suspended()).containsOnlyKeys(SALES);
-    assertThat(sink.suspended().get(SALES)).asString().contains(reason);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(SALES);
+    assertThat(sink.parts().suspended().get(SALES)).asString().contains(reason);
     assertThat(documents(ITEMS)).hasSize(2);
     freeNameOfSales();
     Generation generation = next();

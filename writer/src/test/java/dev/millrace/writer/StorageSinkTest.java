@@ -103,7 +103,7 @@ class StorageSinkTest extends StorageContractTest {
     assertHolds(ORDERS, doc(1, "a"), doc(2, "old"), doc(3, "a"));
     assertThat(sink.parts().rejections().orElseThrow().rejected())
         .isEqualTo(Map.of(ORDERS, List.of(id(2))));
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
     try (TableView view = target.tables(PIPELINE).orElseThrow()) {
       assertThat(view.deadLetters(ORDERS, List.of("1", "2", "3"))).containsExactly("2");
     }
@@ -115,7 +115,7 @@ class StorageSinkTest extends StorageContractTest {
     Sink sink =
         deliverPatiently(
             source.insert(ORDERS, doc(1, "poison")), source.insert(ITEMS, doc(1, "a")));
-    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(ORDERS);
     assertThat(sink.parts().deadLetters()).isZero();
     assertHolds(ITEMS, doc(1, "a"));
     try (TableView view = target.tables(PIPELINE).orElseThrow()) {
@@ -161,10 +161,10 @@ class StorageSinkTest extends StorageContractTest {
     deliverCopy(sink, copied, source.insert(ORDERS, doc(1, "a")));
     target.blocked.add("orders");
     deliverCopy(sink, copied, source.insert(ORDERS, doc(2, "a")));
-    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(ORDERS);
     target.blocked.clear();
     deliverCopy(sink, copied, source.drop(ORDERS));
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
     assertThat(target.stored.get("orders").values())
         .singleElement()
         .matches(MemoryTarget.Stored::isDeleted);
@@ -245,7 +245,7 @@ class StorageSinkTest extends StorageContractTest {
     }
 
     assertHolds(ORDERS, doc(1, "fast"));
-    assertThat(slow.suspended().get(ORDERS)).asString().contains("pipeline other");
+    assertThat(slow.parts().suspended().get(ORDERS)).asString().contains("pipeline other");
   }
 
   @Test

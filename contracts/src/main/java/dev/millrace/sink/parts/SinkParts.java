@@ -2,6 +2,7 @@ package dev.millrace.sink.parts;
 
 import dev.millrace.internal.PartSet;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -51,6 +52,14 @@ public final class SinkParts {
     return new SinkParts(parts.with(Rejections.class, part));
   }
 
+  public Optional<Suspending> suspending() {
+    return parts.find(Suspending.class);
+  }
+
+  public SinkParts withSuspending(Suspending part) {
+    return new SinkParts(parts.with(Suspending.class, part));
+  }
+
   /** The interfaces of the parts that are present. */
   public Set<Class<?>> types() {
     return parts.types();
@@ -74,5 +83,13 @@ public final class SinkParts {
 
   public long deadLetters() {
     return rejections().map(Rejections::deadLetters).orElse(0L);
+  }
+
+  public Map<Namespace, Reason> suspended() {
+    return suspending().map(Suspending::suspended).orElse(Map.of());
+  }
+
+  public Map<Namespace, String> bookmarks() {
+    return suspending().map(Suspending::bookmarks).orElse(Map.of());
   }
 }

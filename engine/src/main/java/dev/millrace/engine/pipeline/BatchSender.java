@@ -8,12 +8,16 @@ import dev.millrace.internal.time.Activity;
 import dev.millrace.internal.time.ActivityClock;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
+import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
 import dev.millrace.sink.BufferingSink;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
+import dev.millrace.sink.parts.Suspending;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +34,7 @@ final class BatchSender {
   private final Duration idleDelay;
   private final LongSupplier nanoClock;
   private final Sink sink;
+  private final Optional<Suspending> suspending;
   private final Sequencer sequencer;
   private final SnapshotCoordinator coordinator;
   private final MemoryShare memory;
@@ -77,6 +82,7 @@ final class BatchSender {
       LongSupplier nanoClock) {
     this.lead = opened.lead();
     this.sink = opened.sink();
+    this.suspending = sink.parts().suspending();
     this.idleDelay = opened.source().idleDelay();
     this.acknowledged = opened.start();
     this.sent = opened.start();
@@ -105,7 +111,8 @@ final class BatchSender {
     }
     long bytes = batch.bytes();
     sent = sequencer.checkpoint();
-    sink.continuesFrom(acknowledged, coordinator.toResume());
+    Set<Namespace> resumed = coordinator.toResume();
+    suspending.ifPresent(it -> it.continuesFrom(acknowledged, resumed));
     if (!(sink instanceof BufferingSink)) {
       metrics.storing(
           new WrittenBatches(

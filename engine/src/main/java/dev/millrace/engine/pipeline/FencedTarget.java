@@ -71,7 +71,8 @@ record FencedTarget(
     stored.ifPresent(checkpoint -> metrics.resumesFrom(checkpoint.position()));
     // A suspended table is complete at most up to its bookmark.
     Optional<Freshness> times =
-        stored.map(it -> Freshness.of(it, sink.suspended().keySet(), sink.bookmarks()));
+        stored.map(
+            it -> Freshness.of(it, sink.parts().suspended().keySet(), sink.parts().bookmarks()));
     times.ifPresent(metrics::tablesReached);
     return new FencedTarget(store, sink, owners, begun.term(), stored, times);
   }

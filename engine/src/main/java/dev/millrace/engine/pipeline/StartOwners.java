@@ -193,7 +193,7 @@ final class StartOwners {
   private OccupiedTables occupiedTables(Ownership ownership, CopyState progress) {
     OwningSink owning = (OwningSink) sink;
     return new OccupiedTables(
-        ownership, owning, progress, sink.suspended().keySet(), owning::keepsHistory);
+        ownership, owning, progress, sink.parts().suspended().keySet(), owning::keepsHistory);
   }
 
   /** A neighbour keeps a table if this source has nothing to put there. */

@@ -22,7 +22,7 @@ import org.bson.BsonValue;
 
 /** What snapshots need to know of a fenced {@link Sink}. It caches answers for one start. */
 public final class SinkFacts {
-  private final Sink sink;
+
   private final SinkTraits traits;
   private final SinkParts parts;
   private final boolean movesRenamed;
@@ -35,7 +35,7 @@ public final class SinkFacts {
    * @param operations those that the pipeline delivers
    */
   public SinkFacts(Sink sink, Set<Operation> operations) {
-    this.sink = sink;
+
     this.traits = sink.traits();
     this.parts = sink.parts();
     this.movesRenamed = traits.has(MOVES_RENAMED) && operations.contains(Operation.RENAME);
@@ -71,11 +71,11 @@ public final class SinkFacts {
   }
 
   Map<Namespace, Reason> suspended() {
-    return sink.suspended();
+    return parts.suspended();
   }
 
   Map<Namespace, String> bookmarks() {
-    return sink.bookmarks();
+    return parts.bookmarks();
   }
 
   Map<Namespace, Set<Namespace>> parents(Set<Namespace> collections) {

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Schedules the repair of the collections that a sink has {@linkplain
- * dev.millrace.sink.Sink#suspended suspended}. If the target has a valid {@link Bookmark}, {@link
+ * dev.millrace.sink.parts.Suspending suspended}. If the target has a valid {@link Bookmark}, {@link
  * CatchUp} delivers the missed changes. Otherwise the collection gets a new snapshot. Only such a
  * repair shows whether the table accepts writes again. Each time that it does not, the pause before
  * the next repair doubles.

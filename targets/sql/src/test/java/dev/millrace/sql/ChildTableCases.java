@@ -170,14 +170,14 @@ public abstract class ChildTableCases extends ColumnFixture {
     deliver(order("{_id: 'a', items: [{sku: 'x', price: 5}]}"));
     close();
     open(options(false, false));
-    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(ORDERS);
     Generation snapshot = source.generation();
     deliver(
         SnapshotMarkers.reset(ORDERS, snapshot),
         source.read(
             ORDERS, BsonDocument.parse("{_id: 'a', items: [{sku: 'x', price: 5}]}"), snapshot),
         order("{_id: 'b', items: [{sku: 'y', price: 6}]}"));
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
     assertThat(items()).containsExactly("a|0|x|5", "b|0|y|6");
   }
 

@@ -162,7 +162,7 @@ public abstract class ColumnChoiceCases extends ColumnFixture {
     assertThat(columns("orders"))
         .contains("address__city", "address__zip")
         .doesNotContain("address");
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
   }
 
   @Test
@@ -176,7 +176,7 @@ public abstract class ColumnChoiceCases extends ColumnFixture {
     // Only PostgreSQL refuses the change.
     assertThat(lines("SELECT type FROM millrace_columns WHERE field_path = 'gone'"))
         .containsExactly(warnings("MISMATCH").contains("stays text") ? "text" : "number");
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
   }
 
   @Test
@@ -200,7 +200,7 @@ public abstract class ColumnChoiceCases extends ColumnFixture {
     deliver(order("{_id: 3, a: 9, c: 9}"), order("{_id: 4, c: 10}"));
 
     assertThat(lines("SELECT max(a), max(c) FROM orders")).containsExactly("10|10");
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
   }
 
   @Test
@@ -290,7 +290,7 @@ public abstract class ColumnChoiceCases extends ColumnFixture {
             .toArray(Change[]::new));
 
     assertThat(columns("orders")).contains("visits").doesNotContain("visits__u1");
-    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(ORDERS);
   }
 
   @SystemTest
@@ -351,7 +351,7 @@ public abstract class ColumnChoiceCases extends ColumnFixture {
     deliver(order(first));
     deliver(order("{_id: 2, address: [], days: {'2024': 1}}"));
     deliver(order("{_id: 3, address: {city: 'Bern'}, meta: {a: null}}"));
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
     assertThat(columns("orders")).doesNotContain("meta");
     assertThat(lines("SELECT address FROM orders ORDER BY id"))
         .containsExactly("null", "[]", "null");

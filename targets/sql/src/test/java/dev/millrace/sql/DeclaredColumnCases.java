@@ -83,7 +83,7 @@ public abstract class DeclaredColumnCases extends ColumnFixture {
 
     assertThat(lines("SELECT state, amount FROM orders ORDER BY id"))
         .containsExactly("draft|0", "draft|0", "paid|3", "null|0", "draft|0");
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
     assertAllSame(settings("{}"), "{_id: 1}", "{_id: 4, state: null}", "{_id: 5}");
   }
 
@@ -264,7 +264,7 @@ public abstract class DeclaredColumnCases extends ColumnFixture {
 
     assertThat(lines("SELECT _id, address ->> 'city', address__city FROM orders"))
         .containsExactly("507f1f77bcf86cd799439011|Lyon|Lyon");
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
   }
 
   @Test
@@ -313,7 +313,7 @@ public abstract class DeclaredColumnCases extends ColumnFixture {
 
     assertThat(lines("SELECT amount, document ->> 'amount', document ->> 'state' FROM orders"))
         .containsExactly("12.5|12.5|null");
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
     assertAllSame(settings("{document: 'rest'}"), order);
   }
 
@@ -334,7 +334,7 @@ public abstract class DeclaredColumnCases extends ColumnFixture {
 
     assertThat(lines("SELECT state, amount, due FROM orders ORDER BY id"))
         .containsExactly("paid|1|2026-05-01", "null|2|null", "draft|null|null");
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
     assertAllSame(settings(settings), orders);
   }
 
@@ -399,7 +399,7 @@ public abstract class DeclaredColumnCases extends ColumnFixture {
     upgradeAll(settings(settings), "orders.amount");
     upgradeAll(settings(settings), "orders.amount");
     open(settings(settings));
-    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(ORDERS);
     snapshot("{_id: 1, n: 1, amount: 12.5}");
 
     assertThat(lines("SELECT n, amount FROM orders")).containsExactly("1|12.5");

@@ -66,12 +66,12 @@ public abstract class FreshnessCases {
 
   @Test
   void stopsInTheBatchThatSuspendsATable() {
-    sink.continuesFrom(deliver(1, BOTH), Set.of());
+    sink.parts().suspending().orElseThrow().continuesFrom(deliver(1, BOTH), Set.of());
     reading().execute(rejectWritesSql());
 
     deliver(2, BOTH);
 
-    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(ORDERS);
     assertThat(completeUpTo(2)).containsExactly(ODD.collection());
     assertThat(completeUpTo(1)).containsExactly("orders");
     restart();

@@ -114,7 +114,7 @@ public abstract class LostRecordCases extends ColumnFixture {
         .containsExactly("1|20");
     assertThat(lines("SELECT count(*) FROM orders_history WHERE total = 10"))
         .containsExactly(loss == Loss.ALL_EMPTIED ? "0" : "2");
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
     assertThat(warnings("COLUMN-STALE")).doesNotContain("does not write");
   }
 
@@ -309,7 +309,7 @@ public abstract class LostRecordCases extends ColumnFixture {
     restartAfter(Loss.COLUMNS_DROPPED, USUAL);
 
     assertThat(fieldsOfColumns()).isEqualTo(fields);
-    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(ORDERS);
   }
 
   @Test

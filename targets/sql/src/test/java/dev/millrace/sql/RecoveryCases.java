@@ -73,7 +73,7 @@ public abstract class RecoveryCases {
 
     deliverAfterReconnecting(put(ORDERS, 1, "bad"), put(ITEMS, 1, "bad"), put(USERS, 1, "new"));
 
-    assertThat(sink.suspended()).containsOnlyKeys(ORDERS, ITEMS);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(ORDERS, ITEMS);
     assertThat(sink.parts().deadLetters()).isZero();
     assertThat(reading().values(ORDERS)).containsExactly("1 old");
     assertThat(reading().values(USERS)).containsExactly("1 new");
@@ -85,7 +85,7 @@ public abstract class RecoveryCases {
 
     deliverAfterReconnecting(put(ORDERS, 1, "bad"), put(ORDERS, 2, "good"));
 
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
     assertThat(sink.parts().deadLetters()).isOne();
     assertThat(reading().values(ORDERS)).containsExactly("1 old", "2 good");
   }
@@ -108,7 +108,7 @@ public abstract class RecoveryCases {
   }
 
   protected void assertNothingIsBlamed() {
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
     assertThat(sink.parts().deadLetters()).isZero();
   }
 

@@ -59,7 +59,7 @@ public abstract class RelatedTableCases extends ColumnFixture {
     deliver(order("{_id: 'a', total: 1}"));
     deliver(source.drop(ORDERS));
     deliver(order("{_id: 'b', total: 'free'}"));
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
     assertThat(lines("SELECT id, total, total_2 FROM orders_history ORDER BY id"))
         .containsExactly("a|1|null", "b|null|free");
   }
@@ -70,7 +70,7 @@ public abstract class RelatedTableCases extends ColumnFixture {
     deliver(order("{_id: 'a', total: 1}"));
     deliver(source.drop(ORDERS));
     deliver(order("{_id: 'b', Total: 2}"));
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
   }
 
   @Test
@@ -79,7 +79,7 @@ public abstract class RelatedTableCases extends ColumnFixture {
     deliver(order("{_id: 'a', total: 1}"));
     deliver(order("{_id: 'b', VALID_FROM: 2}"));
     deliver(order("{_id: 'c', VALID_FROM: 2}"));
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
   }
 
   @Test
@@ -92,7 +92,7 @@ public abstract class RelatedTableCases extends ColumnFixture {
     close();
     open(options("orders", rules(List.of(), true)));
     deliver(order("{_id: 'c', valid_from: 'x'}"));
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
   }
 
   @Test
@@ -104,9 +104,9 @@ public abstract class RelatedTableCases extends ColumnFixture {
     deliver(order("{_id: 'a', items: [{sku: 'z'}]}"), source.delete(ORDERS, new BsonString("b")));
     close();
     open(options("orders", rules(List.of("items"), false)));
-    boolean snapshot = sink.suspended().containsKey(ORDERS);
+    boolean snapshot = sink.parts().suspended().containsKey(ORDERS);
     assertThat(lines("SELECT parent_id, sku FROM orders__items").equals(List.of("a|z")) || snapshot)
-        .as(lines("SELECT parent_id, sku FROM orders__items") + " " + sink.suspended())
+        .as(lines("SELECT parent_id, sku FROM orders__items") + " " + sink.parts().suspended())
         .isTrue();
   }
 
@@ -123,7 +123,7 @@ public abstract class RelatedTableCases extends ColumnFixture {
     close();
     open(options("orders", rules(List.of(), true)));
     deliver(order("{_id: 'd', n: 4}"));
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
     assertThat(lines("SELECT id, n FROM orders_history WHERE valid_to IS NULL ORDER BY id"))
         .containsExactly("a|2", "c|3", "d|4");
   }
@@ -138,13 +138,13 @@ public abstract class RelatedTableCases extends ColumnFixture {
       execute("CREATE VIEW v AS SELECT id FROM orders");
     }
     deliver(source.rename(ORDERS, ORDERS2));
-    boolean snapshot = sink.suspended().containsKey(ORDERS2);
+    boolean snapshot = sink.parts().suspended().containsKey(ORDERS2);
     List<String> lines =
         columns("orders2__items").contains("sku")
             ? lines("SELECT parent_id, sku FROM orders2__items")
             : List.of("no column sku");
     assertThat(snapshot || lines.equals(List.of("a|x")))
-        .as(lines + " " + sink.suspended())
+        .as(lines + " " + sink.parts().suspended())
         .isTrue();
   }
 
@@ -174,8 +174,8 @@ public abstract class RelatedTableCases extends ColumnFixture {
     deliver(source.rename(ORDERS, ORDERS2), source.insert(bad, BsonDocument.parse("{_id: 2}")));
     assertThat(
             lines("SELECT parent_id FROM orders2__items").equals(List.of("a"))
-                || sink.suspended().containsKey(ORDERS2))
-        .as("" + sink.suspended())
+                || sink.parts().suspended().containsKey(ORDERS2))
+        .as("" + sink.parts().suspended())
         .isTrue();
   }
 
@@ -205,7 +205,7 @@ public abstract class RelatedTableCases extends ColumnFixture {
     deliver(order("{_id: 'a', items: [{sku: 'x5'}]}"));
     assertThat(
             lines("SELECT sku FROM orders__items").equals(List.of("x5"))
-                || sink.suspended().containsKey(ORDERS))
+                || sink.parts().suspended().containsKey(ORDERS))
         .isTrue();
   }
 
@@ -265,7 +265,7 @@ public abstract class RelatedTableCases extends ColumnFixture {
     execute("ALTER TABLE orders RENAME COLUMN document TO hidden");
     deliver(order("{_id: 'b', items: [{sku: 'x'}]}"));
     deliver(source.insert(fine, BsonDocument.parse("{_id: 1}")));
-    assertThat(sink.suspended()).containsKey(ORDERS);
+    assertThat(sink.parts().suspended()).containsKey(ORDERS);
     close();
     open(options);
     deliver(source.insert(fine, BsonDocument.parse("{_id: 2}")));
@@ -289,7 +289,7 @@ public abstract class RelatedTableCases extends ColumnFixture {
         order("{_id: 'b', items: [{sku: 'p'}, {sku: 'x'}, {sku: 'r'}]}"),
         order("{_id: 'd', items: [{sku: 's'}]}"),
         order("{_id: 'e', items: [{sku: 't'}]}"));
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
     assertThat(lines("SELECT parent_id, sku FROM orders__items ORDER BY 1"))
         .containsExactly("a|x", "c|q", "d|s", "e|t");
   }
@@ -310,7 +310,7 @@ public abstract class RelatedTableCases extends ColumnFixture {
                   .append("n%s?" + i, new BsonInt32(1))));
     }
     deliver(source.delete(odd, new BsonString("a1")));
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
     deliver(source.rename(odd, ORDERS2));
     deliver(source.drop(ORDERS2));
   }
@@ -323,7 +323,7 @@ public abstract class RelatedTableCases extends ColumnFixture {
     close();
     open(options("orders", rules(List.of("items"), true)));
     deliver(order("{_id: 'b', n: 'text', items: [{sku: 'y'}]}"));
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
   }
 
   private void send(CopyState copy, Change... changes) {
@@ -341,7 +341,7 @@ public abstract class RelatedTableCases extends ColumnFixture {
     deliver(source.rename(ORDERS, ORDERS2));
     assertThat(
             lines("SELECT count(*) FROM orders2__items").equals(List.of("1"))
-                || sink.suspended().containsKey(ORDERS2))
+                || sink.parts().suspended().containsKey(ORDERS2))
         .isTrue();
   }
 
@@ -351,7 +351,7 @@ public abstract class RelatedTableCases extends ColumnFixture {
     open(options("orders", rules(List.of("items"), false)));
     deliver(order("{_id: 'a', items: [{sku: 'x'}]}"));
     deliver(source.rename(ORDERS, archive), source.drop(archive));
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
   }
 
   @Test
@@ -362,7 +362,7 @@ public abstract class RelatedTableCases extends ColumnFixture {
     TableOptions options = options("orders", rules(List.of("items"), false));
     upgradeAll(options);
     open(options);
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
     assertThat(lines("SELECT parent_id, sku FROM orders__items")).containsExactly("a|x");
   }
 
@@ -373,7 +373,7 @@ public abstract class RelatedTableCases extends ColumnFixture {
     deliver(source.insert(ORDERS2, BsonDocument.parse("{_id: 'b', n: 'text'}")));
     deliver(order("{_id: 'a', n: 5, at: {$date: 0}, o: {x: 1}, l: [1]}"));
     deliver(source.rename(ORDERS, ORDERS2));
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
     assertThat(lines("SELECT id, n FROM orders2 ORDER BY id")).containsExactly("a|5", "b|text");
     assertThat(lines("SELECT id, n FROM orders2_history ORDER BY id"))
         .containsExactly("a|5", "b|text");
@@ -412,7 +412,7 @@ public abstract class RelatedTableCases extends ColumnFixture {
         source.insert(ORDERS2, BsonDocument.parse("{_id: 'b', items: [{sku: 'y'}]}")));
     deliver(
         source.rename(ORDERS, tmp), source.rename(ORDERS2, ORDERS), source.rename(tmp, ORDERS2));
-    assertThat(sink.suspended()).containsOnlyKeys(ORDERS, ORDERS2);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(ORDERS, ORDERS2);
   }
 
   @Test
@@ -458,7 +458,7 @@ public abstract class RelatedTableCases extends ColumnFixture {
     parcel.send(source.checkpoint(TERM).with(CopyStates.copied(ORDERS))).await();
     close();
     open(options);
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
     assertThat(lines("SELECT table_name FROM millrace_related_tables GROUP BY 1"))
         .containsExactly("shop.orders");
     try (TableUpgrade upgrade = place().upgrade(options, "second")) {

@@ -220,10 +220,10 @@ public abstract class RestCases extends ColumnFixture {
     Stream.of(damage.split("; ")).forEach(this::execute);
     assertThatThrownBy(() -> upgradeAll(WHOLE)).hasMessageContaining("would lack values");
     open(REST);
-    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(ORDERS);
     snapshot(ORDER);
     restart(REST);
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
     assertSame(REST, "a", BsonDocument.parse(ORDER));
   }
 
@@ -233,7 +233,7 @@ public abstract class RestCases extends ColumnFixture {
     deliver(order("{_id: 'a', total: null, note: 'x'}"));
     deliver(order("{_id: 'b', total: 5}"));
     restart(REST);
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
     assertDocuments("orders", "{total: null}", "{}");
   }
 
@@ -272,7 +272,7 @@ public abstract class RestCases extends ColumnFixture {
     execute("ALTER TABLE orders DROP COLUMN note");
     execute("ALTER TABLE orders ADD COLUMN note TEXT");
     open(REST);
-    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(ORDERS);
   }
 
   @Test
@@ -281,7 +281,7 @@ public abstract class RestCases extends ColumnFixture {
     deliver(order("{_id: 'a', total: 5, note: 'x'}"));
     deliver(order("{_id: 'b', total: 5.5}"));
     restart(REST);
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
   }
 
   @Test

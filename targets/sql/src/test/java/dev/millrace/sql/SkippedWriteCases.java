@@ -42,7 +42,7 @@ public abstract class SkippedWriteCases extends ColumnFixture {
   }
 
   protected final List<String> deadLetters() {
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
     return lines("SELECT id FROM millrace_dead_letters ORDER BY id");
   }
 

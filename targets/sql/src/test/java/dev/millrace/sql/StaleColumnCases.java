@@ -94,11 +94,11 @@ public abstract class StaleColumnCases extends ColumnFixture {
     restart(settings(after));
     deliver(order(ORDER));
     restart(settings(after));
-    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(ORDERS);
 
     snapshot(ORDER);
 
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
     assertThat(lines("SELECT count(%s) FROM orders".formatted(column))).containsExactly("1");
   }
 
@@ -107,7 +107,7 @@ public abstract class StaleColumnCases extends ColumnFixture {
     begin("{on_drop: 'keep'}");
     restart(settings("{on_drop: 'keep', flatten: 1}"));
 
-    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(ORDERS);
     assertThat(warnings("COLUMN-UNFILLED")).contains("orders", "millrace snapshot");
   }
 
@@ -118,7 +118,7 @@ public abstract class StaleColumnCases extends ColumnFixture {
     restart(settings("{exclude: ['address'], types: {code: 'text'}, max_columns: 400}"));
 
     assertThat(warnings("COLUMN-STALE")).contains("(address)", "(code)", "tables upgrade");
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
   }
 
   @Test
@@ -131,7 +131,7 @@ public abstract class StaleColumnCases extends ColumnFixture {
     execute("ALTER TABLE orders RENAME COLUMN mine TO code");
     restart(settings("{}"));
 
-    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(ORDERS);
   }
 
   @Test
@@ -160,7 +160,7 @@ public abstract class StaleColumnCases extends ColumnFixture {
     deliver(
         source.insert(temporary, BsonDocument.parse(document)), source.rename(temporary, ORDERS));
 
-    assertThat(sink.suspended().containsKey(ORDERS)).isEqualTo(isDue);
+    assertThat(sink.parts().suspended().containsKey(ORDERS)).isEqualTo(isDue);
   }
 
   @Test
@@ -238,7 +238,7 @@ public abstract class StaleColumnCases extends ColumnFixture {
     begin("{}");
     restart(settings("{flatten: 1}"));
     deliver(order("{_id: 77}"));
-    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(ORDERS);
     assertThat(lines("SELECT id FROM orders")).contains("77");
   }
 
@@ -277,7 +277,7 @@ public abstract class StaleColumnCases extends ColumnFixture {
     begin("{}");
     execute("ALTER TABLE orders DROP COLUMN version");
     restart(settings("{flatten: 1}"));
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
     assertThat(warnings("COLUMN-UNFILLED")).contains("orders");
   }
 
@@ -288,7 +288,7 @@ public abstract class StaleColumnCases extends ColumnFixture {
     snapshot(ORDER);
     assertThat(warnings("COLUMN-STALE")).contains("(address)", "json");
     restart(settings("{flatten: 1, types: {address: 'json'}}"));
-    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(ORDERS);
     snapshot(ORDER);
     assertThat(lines("SELECT address ->> 'city' FROM orders")).containsExactly("Lyon");
   }

@@ -129,7 +129,7 @@ public abstract class SuspendedTableCases extends SuspendedCollectionContractTes
 
     deliver(source.rename(temporary, ORDERS), source.insert(ITEMS, doc(2, "b")));
 
-    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(ORDERS);
     assertThat(place().tables()).noneMatch(it -> it.contains("agg_out"));
     assertThat(documents(ORDERS)).containsExactly("1 a");
     assertThat(documents(ITEMS)).hasSize(2);

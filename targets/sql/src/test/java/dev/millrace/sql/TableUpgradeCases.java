@@ -131,7 +131,7 @@ public abstract class TableUpgradeCases extends ColumnFixture {
     close();
     upgradeAll(options);
     open(options);
-    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(ORDERS);
     Generation snapshot = source.generation();
     deliver(SnapshotMarkers.reset(ORDERS, snapshot), order("{_id: 'b', total: 'many'}"));
     assertThat(lines("SELECT total FROM orders WHERE id = 'b'")).containsExactly("many");

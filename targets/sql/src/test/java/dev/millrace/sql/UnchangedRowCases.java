@@ -61,7 +61,7 @@ public abstract class UnchangedRowCases extends ColumnFixture {
   }
 
   private List<String> ids() {
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
     return lines("SELECT id FROM orders ORDER BY id");
   }
 
@@ -88,7 +88,7 @@ public abstract class UnchangedRowCases extends ColumnFixture {
   }
 
   private List<String> writes() {
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
     return lines("SELECT what FROM writes ORDER BY 1");
   }
 
@@ -176,7 +176,7 @@ public abstract class UnchangedRowCases extends ColumnFixture {
     read(snapshot, B);
     sweep(snapshot);
     assertThat(lines("SELECT id FROM orders")).hasSize(3);
-    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(ORDERS);
   }
 
   private void emptyBothTables() {
@@ -197,7 +197,7 @@ public abstract class UnchangedRowCases extends ColumnFixture {
     sweep(snapshot);
 
     assertThat(lines("SELECT id FROM orders")).hasSize(3);
-    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(ORDERS);
 
     sweep(begin(A, B));
     assertThat(ids()).containsExactly("a", "b");
@@ -225,7 +225,7 @@ public abstract class UnchangedRowCases extends ColumnFixture {
 
     assertThat(lines("SELECT id FROM orders")).hasSize(3);
     assertThat(lines("SELECT id FROM filled")).isEmpty();
-    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(ORDERS);
   }
 
   @Test

@@ -17,6 +17,7 @@ import dev.millrace.sink.internal.sweep.SweepCheck;
 import dev.millrace.sink.internal.sweep.SweepingSink;
 import dev.millrace.sink.parts.Rejections;
 import dev.millrace.sink.parts.SinkParts;
+import dev.millrace.sink.parts.Suspending;
 import dev.millrace.table.TableOptions;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +30,7 @@ import java.util.Set;
  * BatchSteps}.
  */
 public abstract class TableWriter
-    implements Sink, RecoveringSink, SweepingSink, OwningSink, Rejections {
+    implements Sink, RecoveringSink, SweepingSink, OwningSink, Rejections, Suspending {
   /** What {@link BatchSteps} does for every subclass. */
   protected static final SinkTraits OF_TABLES = SinkTraits.NONE.with(SWEEPS, HANDLES_KEPT_ROWS);
 
@@ -49,7 +50,7 @@ public abstract class TableWriter
 
   /** Returns the parts that the {@link #books} provide. A subclass adds its own. */
   protected final SinkParts bookkeepingParts() {
-    return SinkParts.NONE.withRejections(this);
+    return SinkParts.NONE.withRejections(this).withSuspending(this);
   }
 
   @Override

@@ -81,14 +81,14 @@ class CrateSuspendedTablesTest extends SuspendedCollectionContractTest {
     deliver(source.update(ORDERS, doc(1, "b")));
     repairOrders();
     deliver(SnapshotMarkers.reset(ORDERS, next()));
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
     reopen();
-    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(ORDERS);
 
     Generation generation = next();
     deliver(SnapshotMarkers.reset(ORDERS, generation), SnapshotMarkers.swept(ORDERS, generation));
     reopen();
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
   }
 
   @Test
@@ -100,7 +100,7 @@ class CrateSuspendedTablesTest extends SuspendedCollectionContractTest {
     deliver(rename);
     reopen();
     deliver(rename);
-    assertThat(sink.suspended()).containsOnlyKeys(moved);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(moved);
   }
 
   @Test

@@ -38,7 +38,7 @@ class ArrangementTest extends LakeFixture {
 
   @AfterEach
   void nothingIsSuspended() {
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
     assertThat(warnings.text()).doesNotContain("MR-ICEBERG-MAINTENANCE");
   }
 

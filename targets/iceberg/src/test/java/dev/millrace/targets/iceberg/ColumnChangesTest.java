@@ -29,7 +29,7 @@ class ColumnChangesTest extends LakeFixture {
   private void startWithoutSnapshot(String settings) {
     start(settings);
     commit();
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
   }
 
   private static RawValue bson(String json) {
@@ -219,6 +219,6 @@ class ColumnChangesTest extends LakeFixture {
     upgrade(settings);
     start(settings);
     commit();
-    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(ORDERS);
   }
 }

@@ -98,7 +98,7 @@ class ColumnsTest extends LakeFixture {
     commit(put("{_id: 1, n: 1}"));
     start("layout: {orders: {%s numbers: {n: double}}}".formatted(partitions));
     commit();
-    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(ORDERS);
     snapshot("{_id: 1, n: 1}", "{_id: 2, n: 2.5}");
     assertThat(lake.column("orders", "n")).containsExactly(1.0, 2.5);
   }
@@ -193,7 +193,7 @@ class ColumnsTest extends LakeFixture {
     rest.onRequest(it -> RestServer.Fate.SERVED);
     start("flatten: 1");
     commit(rareKeys);
-    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(ORDERS);
     snapshot("{_id: 0, visits: {a: 1}}");
     assertThat(lake.column("orders", "visits")).containsExactly("{\"a\": 1}");
   }

@@ -2,8 +2,6 @@ package dev.millrace.targets.iceberg;
 
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
-import dev.millrace.model.Namespace;
-import dev.millrace.model.Reason;
 import dev.millrace.model.Term;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.SinkTraits;
@@ -12,9 +10,7 @@ import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.internal.sweep.SweepCheck;
 import dev.millrace.sink.internal.sweep.SweepingSink;
 import dev.millrace.sink.parts.SinkParts;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** Commits each batch and waits for the maintenance, as the contract suites expect of a sink. */
 record CommittingSink(IcebergSink sink) implements Sink, SweepingSink {
@@ -74,21 +70,6 @@ record CommittingSink(IcebergSink sink) implements Sink, SweepingSink {
   @Override
   public SinkParts parts() {
     return sink.parts();
-  }
-
-  @Override
-  public Map<Namespace, String> bookmarks() {
-    return sink.bookmarks();
-  }
-
-  @Override
-  public void continuesFrom(Checkpoint stored, Set<Namespace> resumed) {
-    sink.continuesFrom(stored, resumed);
-  }
-
-  @Override
-  public Map<Namespace, Reason> suspended() {
-    return sink.suspended();
   }
 
   @Override

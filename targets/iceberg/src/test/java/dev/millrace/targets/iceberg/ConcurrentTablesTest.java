@@ -37,7 +37,7 @@ class ConcurrentTablesTest extends LakeFixture {
   }
 
   private void assertAllHave(String value) {
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
     assertThat(TABLES).allSatisfy(it -> assertThat(lake.values(it)).containsExactly("1 " + value));
   }
 
@@ -119,7 +119,7 @@ class ConcurrentTablesTest extends LakeFixture {
             });
     commit(delete(0), put(ORDERS, 1, "b"));
     assertThat(changed).isTrue();
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
     assertThat(lake.values("orders")).containsExactly("1 b", "2 a");
   }
 }

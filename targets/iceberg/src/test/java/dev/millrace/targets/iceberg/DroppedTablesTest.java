@@ -94,7 +94,7 @@ class DroppedTablesTest extends LakeFixture {
     maintainAfter(Duration.ofHours(1));
     assertThat(valuesAt(before)).containsExactly("old");
     assertThat(sink.parts().collections()).isEmpty();
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
 
     maintainAfter(PAST_THE_DEFAULT);
     assertThat(lake.tableNames()).isEmpty();
@@ -168,7 +168,7 @@ class DroppedTablesTest extends LakeFixture {
     commit(put(ORDERS, 2, "new"));
 
     assertThat(lake.values("orders")).containsExactly("1 old");
-    assertThat(sink.suspended().get(ORDERS))
+    assertThat(sink.parts().suspended().get(ORDERS))
         .asString()
         .contains("another program has given it rows");
   }
@@ -195,7 +195,7 @@ class DroppedTablesTest extends LakeFixture {
     commit(delete(2), delete(3));
     maintainAfter(Duration.ofDays(30));
     assertThat(lake.tableNames()).containsExactly("orders");
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
   }
 
   @Test
@@ -256,7 +256,7 @@ class DroppedTablesTest extends LakeFixture {
     start("");
     assertThat(lake.rows("orders")).isEmpty();
     assertThat(valuesAt(before)).containsExactly("old");
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
   }
 
   @Test
@@ -300,7 +300,7 @@ class DroppedTablesTest extends LakeFixture {
       start("");
       commit(again);
 
-      assertThat(sink.suspended()).isEmpty();
+      assertThat(sink.parts().suspended()).isEmpty();
       assertThat(lake.values("orders")).containsExactly(writes + " new");
       assertThat(valuesAt(tagged)).containsExactly("old");
     }

@@ -121,7 +121,7 @@ class ErasureTest extends LakeFixture {
     }
     commit(delete(0));
     assertThat(lake.values("orders")).hasSize(99).contains("7 b");
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
   }
 
   @Test

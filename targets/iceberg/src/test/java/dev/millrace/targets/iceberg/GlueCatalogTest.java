@@ -79,7 +79,7 @@ class GlueCatalogTest extends LakeFixture {
 
     assertThat(lake.tableNames()).containsExactly("items");
     assertThat(lake.values("items")).containsExactly("1 a");
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
   }
 
   @Test

@@ -132,7 +132,7 @@ class HostedCatalogsTest extends HostedCatalogFixture {
     commit(put("{_id: 3, value: 3}"));
 
     assertThat(lake.values("orders")).containsExactly("1 1.0", "2 2.5", "3 3.0");
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
   }
 
   @Test

@@ -95,7 +95,7 @@ class IcebergCommitTest extends LakeFixture {
       boolean isLost = start("maintenance: false").orElseThrow().equals(before);
 
       outcomes.add(isLost);
-      assertThat(sink.suspended()).isEmpty();
+      assertThat(sink.parts().suspended()).isEmpty();
       assertThat(lake.tableNames()).containsExactly("items", "orders", "third");
       assertThat(lake.tableNames().stream().map(lake::values).toList())
           .as("request %d", requests)
@@ -164,7 +164,7 @@ class IcebergCommitTest extends LakeFixture {
 
     assertThat(compacted).isTrue();
     assertThat(lake.values("orders")).containsExactly("1 b", "2 a");
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
   }
 
   @Test
@@ -244,7 +244,7 @@ class IcebergCommitTest extends LakeFixture {
     }
     commit(put(ITEMS, 1, "a"));
 
-    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(ORDERS);
     assertThat(
             Optional.ofNullable(lake.state().contents().commitPoint())
                 .filter(CommitPoint::consistent))
@@ -287,7 +287,7 @@ class IcebergCommitTest extends LakeFixture {
         .hasMessageContaining("MR-ICEBERG-ACCESS");
     lake.advance(Escalation.PATIENCE);
     start("");
-    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(ORDERS);
     rest.onRequest(it -> Fate.SERVED);
     snapshot("{_id: 2, value: 'new'}");
     assertThat(lake.values("orders")).containsExactly("2 new");
@@ -307,12 +307,12 @@ class IcebergCommitTest extends LakeFixture {
     commit(missed);
     rest.onRequest(it -> Fate.SERVED);
     start("");
-    assertThat(sink.bookmarks()).containsEntry(ORDERS, Bookmark.after(before, ORDERS));
+    assertThat(sink.parts().bookmarks()).containsEntry(ORDERS, Bookmark.after(before, ORDERS));
 
-    sink.continuesFrom(before, Set.of(ORDERS));
+    sink.parts().suspending().orElseThrow().continuesFrom(before, Set.of(ORDERS));
     commit();
     commit(missed);
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
     assertThat(lake.values("orders")).containsExactly("1 a", "2 b");
   }
 
@@ -376,7 +376,7 @@ class IcebergCommitTest extends LakeFixture {
     lake.table("orders").newDelete().deleteFromRowFilter(Expressions.equal("id", "1")).commit();
     start("on_drop: keep");
     commit(put(ORDERS, 3, "b"));
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
     assertThat(lake.values("orders")).containsExactly("2 a", "3 b");
   }
 
@@ -388,7 +388,7 @@ class IcebergCommitTest extends LakeFixture {
         Path.of(URI.create(Snapshots.files(lake.table("orders")).keySet().iterator().next()));
     Files.writeString(file, "damaged".repeat(100));
     commit(delete(1), put(ITEMS, 1, "a"));
-    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(ORDERS);
     assertThat(lake.values("items")).containsExactly("1 a");
   }
 

@@ -56,7 +56,9 @@ class IcebergOwnersTest extends LakeFixture {
         SnapshotMarkers.reset(ORDERS, next),
         put(ORDERS, 2, "other"),
         SnapshotMarkers.swept(ORDERS, next));
-    assertThat(sink.suspended().get(ORDERS)).asString().contains("belongs to pipeline production");
+    assertThat(sink.parts().suspended().get(ORDERS))
+        .asString()
+        .contains("belongs to pipeline production");
     assertThat(lake.values("orders")).containsExactly("1 owner");
   }
 
@@ -66,11 +68,13 @@ class IcebergOwnersTest extends LakeFixture {
     start(settings);
     commit(source.drop(ORDERS));
     commit(source.rename(ORDERS, ITEMS));
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
 
     commit(put(ITEMS, 2, "other"));
     commit(source.rename(ITEMS, ORDERS));
-    assertThat(sink.suspended().get(ORDERS)).asString().contains("belongs to pipeline production");
+    assertThat(sink.parts().suspended().get(ORDERS))
+        .asString()
+        .contains("belongs to pipeline production");
     assertThat(lake.values("orders")).containsExactly("1 owner");
     try (TableView view = lake.target(settings).tables(TestLake.PIPELINE).orElseThrow()) {
       assertThat(view.keys(ORDERS, null, 10)).isEmpty();
@@ -83,10 +87,12 @@ class IcebergOwnersTest extends LakeFixture {
     commit(put(ORDERS, 2, "other"));
 
     startOwner();
-    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(ORDERS);
     source.highWater();
     commit(SnapshotMarkers.reset(ORDERS, source.generation()));
-    assertThat(sink.suspended().get(ORDERS)).asString().contains("belongs to pipeline shop");
+    assertThat(sink.parts().suspended().get(ORDERS))
+        .asString()
+        .contains("belongs to pipeline shop");
     commit(source.drop(ORDERS));
     assertThat(lake.values("orders")).containsExactly("2 other");
   }

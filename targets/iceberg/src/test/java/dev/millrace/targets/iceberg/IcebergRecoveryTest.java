@@ -98,7 +98,7 @@ class IcebergRecoveryTest extends LakeFixture {
   private void assertRecovers() {
     rest.onRequest(it -> Fate.SERVED);
     start("");
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
     assertThat(lake.values("orders")).containsExactly("1 b");
   }
 
@@ -113,7 +113,7 @@ class IcebergRecoveryTest extends LakeFixture {
     lake.advance(Escalation.PATIENCE);
     start("");
 
-    assertThat(sink.suspended()).containsOnlyKeys(ORDERS, ITEMS);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(ORDERS, ITEMS);
     assertThat(lake.values("orders")).containsExactly("1 a");
   }
 

@@ -82,11 +82,11 @@ class IcebergSuspensionTest extends SuspendedCollectionContractTest {
     deliver(source.drop(ORDERS), source.insert(ORDERS, doc(2, "a")));
     breakOrders();
     deliver(source.update(ORDERS, doc(2, "b")));
-    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(ORDERS);
 
     repairOrders();
     deliver(source.drop(ORDERS));
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
     assertThat(lake.column("orders", "deleted_at")).isNotEmpty().doesNotContainNull();
   }
 }

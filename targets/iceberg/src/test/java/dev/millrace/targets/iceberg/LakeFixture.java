@@ -156,6 +156,6 @@ abstract class LakeFixture {
             .map(it -> source.read(ORDERS, BsonDocument.parse(it), generation))
             .toArray(Change[]::new));
     commit(SnapshotMarkers.swept(ORDERS, generation));
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
   }
 }

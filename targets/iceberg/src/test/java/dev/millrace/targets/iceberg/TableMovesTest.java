@@ -90,7 +90,7 @@ class TableMovesTest extends LakeFixture {
     start(settings);
     lake.advance(Duration.ofDays(2));
     commit(delete(7));
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
     assertThat(lake.values("orders")).containsExactly("1 changed");
   }
 
@@ -177,7 +177,7 @@ class TableMovesTest extends LakeFixture {
     commit(source.drop(ITEMS), put(ORDERS, 2, "text"));
     assertThat(allValues()).containsExactly("orders[2 text]");
     assertThat(sink.parts().collections()).containsExactly(ORDERS);
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
   }
 
   @Test
@@ -209,7 +209,7 @@ class TableMovesTest extends LakeFixture {
     commit(put(ITEMS, 1, "a"));
     lake.lake().catalog().createTable(lake.lake().identifier("orders"), RowFormat.OWN_COLUMNS);
     commit(source.rename(ITEMS, ORDERS));
-    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(ORDERS);
     assertThat(allValues()).containsExactly("items[1 a]");
   }
 
@@ -222,7 +222,7 @@ class TableMovesTest extends LakeFixture {
     out("{_id: 2, value: 'new'}");
     out("{_id: 3, value: 'newer'}");
 
-    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(ORDERS);
     assertThat(lake.tableNames()).containsExactly("items", "orders");
   }
 
@@ -253,7 +253,7 @@ class TableMovesTest extends LakeFixture {
     }
     refuse(".*/rename", Fate.FORBIDDEN);
     start("");
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
     assertThat(allValues()).containsExactly("orders[2 new, 3 new]");
   }
 
@@ -301,6 +301,6 @@ class TableMovesTest extends LakeFixture {
       }
     }
     assertThat(lake.state().pending()).isNull();
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
   }
 }

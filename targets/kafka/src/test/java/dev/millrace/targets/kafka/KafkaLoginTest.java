@@ -198,7 +198,7 @@ class KafkaLoginTest {
       Parcel parcel = sink.newParcel();
       List.of(changes).forEach(parcel::add);
       parcel.send(source.checkpoint(new Term(1)).with(copy)).await();
-      return sink.suspended();
+      return sink.parts().suspended();
     }
   }
 
@@ -295,9 +295,12 @@ class KafkaLoginTest {
       }
       try (Sink sink = config.open("test")) {
         sink.fence(new Term(1), Optional.empty());
-        assertThat(sink.bookmarks().get(orders))
+        assertThat(sink.parts().bookmarks().get(orders))
             .isEqualTo(isRepaired ? Bookmark.after(before, orders) : null);
-        sink.continuesFrom(before, isRepaired ? Set.of(orders) : Set.of());
+        sink.parts()
+            .suspending()
+            .orElseThrow()
+            .continuesFrom(before, isRepaired ? Set.of(orders) : Set.of());
         Parcel parcel = sink.newParcel();
         parcel.add(missed);
         parcel.send(source.checkpoint(new Term(1)).with(before.copy())).await();

@@ -65,7 +65,7 @@ class MongoRecoveryTest {
       Parcel batch = sink.newParcel();
       batch.add(source.insert(ORDERS, BsonDocument.parse("{_id: 1, value: 'a'}")));
       batch.send(source.checkpoint(TERM).with(CopyStates.copied(ORDERS))).await();
-      return sink.suspended().keySet();
+      return sink.parts().suspended().keySet();
     }
   }
 

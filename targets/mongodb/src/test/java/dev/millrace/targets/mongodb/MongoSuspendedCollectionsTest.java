@@ -143,7 +143,7 @@ class MongoSuspendedCollectionsTest extends SuspendedCollectionContractTest {
   void withdrawsTheCommitPointIfACollectionCannotBeDropped() {
     publish();
     deliver(source.drop(ORDERS));
-    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(ORDERS);
     assertThat(committed()).containsEntry("consistent", false);
   }
 
@@ -171,10 +171,10 @@ class MongoSuspendedCollectionsTest extends SuspendedCollectionContractTest {
   @Test
   void suspendsACollectionThatItCannotDrop() {
     deliver(source.drop(ORDERS), source.insert(ITEMS, doc(2, "b")));
-    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(ORDERS);
     assertThat(documents(ITEMS)).hasSize(2);
     reopen();
-    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(ORDERS);
   }
 
   @Test

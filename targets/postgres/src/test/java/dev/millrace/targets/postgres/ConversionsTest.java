@@ -298,7 +298,7 @@ class ConversionsTest extends ConversionFixture {
     assertThat(lines("SELECT id, s, tags, at, n FROM orders"))
         .containsExactly("3|open|{a}|2026-05-01 08:30:00+00|3");
     assertThat(warnings("COLUMN-STALE")).contains("(n)", "round");
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
     assertAllSame(settings(settings), order.formatted(3));
   }
 

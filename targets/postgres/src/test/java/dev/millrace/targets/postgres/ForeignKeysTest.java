@@ -252,7 +252,7 @@ class ForeignKeysTest extends ConstraintFixture {
   void asksForSnapshotsAfterADropHasCascaded() {
     chain("{}", CASCADE);
     deliverDuring(CollectionCopy.empty(null, source.generation()), source.drop(collection("c")));
-    assertThat(sink.suspended()).containsOnlyKeys(collection("a"), collection("b"));
+    assertThat(sink.parts().suspended()).containsOnlyKeys(collection("a"), collection("b"));
   }
 
   @Test
@@ -261,10 +261,10 @@ class ForeignKeysTest extends ConstraintFixture {
     CollectionCopy done = CollectionCopy.empty(null, source.generation());
     deliver(put("c", 1, 0), put("c", 2, 0), put("b", 1, 1), put("a", 1, 1));
     deliverDuring(done, put("b", 1, 9), put("b", 2, 9), delete("c", 2));
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
 
     deliverDuring(done, delete("c", 1));
-    assertThat(sink.suspended()).containsOnlyKeys(collection("a"));
+    assertThat(sink.parts().suspended()).containsOnlyKeys(collection("a"));
   }
 
   @Test

@@ -134,7 +134,7 @@ class PostgresEncodingTest {
 
     try (Sink sink = config.open("p")) {
       sink.fence(TERM, Optional.empty());
-      assertThat(sink.suspended()).containsOnlyKeys(tea);
+      assertThat(sink.parts().suspended()).containsOnlyKeys(tea);
     }
   }
 

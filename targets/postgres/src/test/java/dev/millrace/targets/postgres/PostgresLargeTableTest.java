@@ -183,7 +183,7 @@ class PostgresLargeTableTest extends ColumnFixture {
   }
 
   private void assertRows(String from, int expected) {
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
     assertThat(sink.parts().deadLetters()).isZero();
     assertThat(lines("SELECT count(*) FROM " + from)).containsExactly(Integer.toString(expected));
   }

@@ -94,7 +94,7 @@ class PostgresPostponedTest extends ColumnFixture {
     assertThat(
             lines("SELECT id FROM millrace_unfilled UNION SELECT change FROM millrace_postponed"))
         .isEmpty();
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
   }
 
   @ParameterizedTest
@@ -288,7 +288,9 @@ class PostgresPostponedTest extends ColumnFixture {
     restart(settings("{history: true, soft_deletes: true}"));
     deliver(order("{_id: 'b'}"), source.update(OTHER, BsonDocument.parse("{_id: 'x'}")));
 
-    assertThat(sink.suspended().get(ORDERS)).asString().contains("another session uses the table");
+    assertThat(sink.parts().suspended().get(ORDERS))
+        .asString()
+        .contains("another session uses the table");
     assertThat(lines("SELECT id FROM other")).containsExactly("x");
   }
 
@@ -351,7 +353,7 @@ class PostgresPostponedTest extends ColumnFixture {
     await()
         .until(() -> {
           deliver();
-          return sink.suspended().containsKey(ORDERS);
+          return sink.parts().suspended().containsKey(ORDERS);
         });
     snapshot("{_id: 'a', total: 5.5}");
     assertThat(lines("SELECT total, document ->> 'total' FROM orders")).containsExactly("6|5.5");

@@ -61,7 +61,7 @@ class PostgresRecoveryTest extends RecoveryCases {
 
     deliverAfterReconnecting(put(ORDERS, 1, "bad"), put(ORDERS, 2, "good"));
 
-    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(ORDERS);
     assertThat(sink.parts().deadLetters()).isZero();
   }
 

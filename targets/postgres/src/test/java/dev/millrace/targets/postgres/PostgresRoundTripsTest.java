@@ -142,7 +142,7 @@ class PostgresRoundTripsTest {
 
     assertThat(deliver(sink, updates(3, 7))).isLessThan(20);
 
-    assertThat(sink.suspended()).containsOnlyKeys(COLLECTIONS.get(17));
+    assertThat(sink.parts().suspended()).containsOnlyKeys(COLLECTIONS.get(17));
     assertThat(reading.documents(COLLECTIONS.get(16))).containsOnlyKeys("1", "2", "3");
     assertThat(reading.documents(COLLECTIONS.get(18))).containsOnlyKeys("1", "2", "3");
   }
@@ -162,7 +162,7 @@ class PostgresRoundTripsTest {
             update(lacking, 3, 0),
             update(COLLECTIONS.get(1), 2, 7)));
 
-    assertThat(sink.suspended()).containsOnlyKeys(lacking);
+    assertThat(sink.parts().suspended()).containsOnlyKeys(lacking);
   }
 
   @Test

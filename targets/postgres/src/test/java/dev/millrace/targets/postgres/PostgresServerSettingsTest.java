@@ -69,7 +69,7 @@ class PostgresServerSettingsTest extends ColumnFixture {
       restart(related);
     }
 
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
   }
 
   @Test

@@ -62,7 +62,7 @@ class PostgresTimeLimitTest {
         parcel.add(source.read(ORDERS, document, Generation.NONE));
       }
       parcel.send(source.checkpoint(TERM).with(CopyStates.copied(ORDERS))).await();
-      assertThat(sink.suspended()).isEmpty();
+      assertThat(sink.parts().suspended()).isEmpty();
       assertThat(sink.parts().deadLetters()).isZero();
     }
     assertThat(reading.lines("SELECT count(*) FROM orders")).containsExactly("200");

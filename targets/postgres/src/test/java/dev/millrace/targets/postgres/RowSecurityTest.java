@@ -35,8 +35,8 @@ class RowSecurityTest extends ConstraintFixture {
 
   private void assertSuspendsOnlyItsCollection(Change change) {
     deliver(change, delete("b", 1));
-    assertThat(sink.suspended()).containsOnlyKeys(collection("a"));
-    assertThat(sink.suspended().get(collection("a")))
+    assertThat(sink.parts().suspended()).containsOnlyKeys(collection("a"));
+    assertThat(sink.parts().suspended().get(collection("a")))
         .asString()
         .contains("row-level security", "CREATE POLICY");
     assertThat(rows("a")).containsExactly("1>1");

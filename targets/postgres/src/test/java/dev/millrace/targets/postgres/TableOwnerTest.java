@@ -25,7 +25,7 @@ class TableOwnerTest extends ConstraintFixture {
 
     deliver(put("b", 1, 1), put("a", 1, 1));
 
-    String reason = sink.suspended().get(collection("a")).toString();
+    String reason = sink.parts().suspended().get(collection("a")).toString();
     assertThat(reason).contains("OWNER TO").doesNotContain("GRANT");
     execute(reason.substring(reason.indexOf("ALTER TABLE")));
     execute("SET ROLE %s; ALTER TABLE a ADD COLUMN n int; RESET ROLE".formatted(schema.name()));

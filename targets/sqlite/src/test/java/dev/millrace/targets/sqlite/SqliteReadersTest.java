@@ -191,7 +191,7 @@ class SqliteReadersTest extends ColumnFixture {
       assertThat(again.left()).isEmpty();
     }
     open(RELATED);
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.parts().suspended()).isEmpty();
   }
 
   @Test

@@ -31,6 +31,7 @@ import dev.millrace.sink.internal.sweep.SweepingSink;
 import dev.millrace.sink.parts.CollectionListing;
 import dev.millrace.sink.parts.Rejections;
 import dev.millrace.sink.parts.SinkParts;
+import dev.millrace.sink.parts.Suspending;
 import dev.millrace.table.DataMark;
 import dev.millrace.targets.kafka.client.Clients;
 import dev.millrace.targets.kafka.client.KafkaErrors;
@@ -80,7 +81,13 @@ import org.slf4j.LoggerFactory;
  * state, which shows whether the last transaction was committed.
  */
 public final class KafkaSink
-    implements Sink, RecoveringSink, SweepingSink, SeizingSink, ExclusiveSink, Rejections {
+    implements Sink,
+        RecoveringSink,
+        SweepingSink,
+        SeizingSink,
+        ExclusiveSink,
+        Rejections,
+        Suspending {
   private static final Logger LOG = LoggerFactory.getLogger(KafkaSink.class);
 
   private final KafkaSettings config;
@@ -375,7 +382,10 @@ public final class KafkaSink
 
   @Override
   public SinkParts parts() {
-    return SinkParts.NONE.withListing(CollectionListing.of(this::collections)).withRejections(this);
+    return SinkParts.NONE
+        .withListing(CollectionListing.of(this::collections))
+        .withRejections(this)
+        .withSuspending(this);
   }
 
   /**
