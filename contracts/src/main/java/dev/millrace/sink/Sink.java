@@ -17,8 +17,7 @@ import java.util.Optional;
  * error it closes the sink and opens a new one, so a sink need not reconnect. One thread at a time
  * calls the methods, except those that are marked thread-safe.
  *
- * <p>Four methods are required. {@link BufferingSink} adds an optional ability. {@link
- * SinkDefaults} has the remaining options.
+ * <p>Four methods are required. {@link SinkDefaults} has the remaining options.
  */
 public interface Sink extends SinkDefaults, AutoCloseable {
   /**

@@ -137,7 +137,7 @@ public interface TargetDefaults {
     return false;
   }
 
-  /** The lag that is normal, because changes wait for a {@link dev.millrace.sink.BufferingSink}. */
+  /** The lag that is normal, because changes wait for {@link dev.millrace.sink.parts.Commits}. */
   default Duration commitDelay() {
     return Duration.ZERO;
   }

@@ -11,7 +11,6 @@ import dev.millrace.owner.ExclusiveSink;
 import dev.millrace.owner.Origin;
 import dev.millrace.owner.OwningSink;
 import dev.millrace.owner.SeizingSink;
-import dev.millrace.sink.BufferingSink;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.internal.RecoveringSink;
 import dev.millrace.sink.internal.TimedSink;
@@ -69,7 +68,6 @@ public final class Forwarding<T> {
           CheckpointStore.class, List.of(AuditStore.class, AdoptingStore.class),
           Sink.class,
               List.of(
-                  BufferingSink.class,
                   ExclusiveSink.class,
                   OwningSink.class,
                   RecoveringSink.class,

@@ -17,7 +17,6 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Reason;
 import dev.millrace.model.Term;
 import dev.millrace.sim.SimSinkServer.Request;
-import dev.millrace.sink.BufferingSink;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Delivery;
@@ -26,6 +25,7 @@ import dev.millrace.sink.internal.sweep.SweepCheck;
 import dev.millrace.sink.internal.sweep.SweepingSink;
 import dev.millrace.sink.internal.sweep.Verdict;
 import dev.millrace.sink.parts.CollectionListing;
+import dev.millrace.sink.parts.Commits;
 import dev.millrace.sink.parts.Rejections;
 import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.sink.parts.Suspending;
@@ -251,7 +251,7 @@ class SimSink implements Sink, SweepingSink, TableConstraints, Rejections, Suspe
   }
 
   /** Keeps the batches to itself, and sends them as one request at a commit. */
-  static final class Buffering extends SimSink implements BufferingSink {
+  static final class Buffering extends SimSink implements Commits {
     private final List<Item> written = new ArrayList<>();
     private final int full;
     private @Nullable Checkpoint last;
@@ -259,6 +259,11 @@ class SimSink implements Sink, SweepingSink, TableConstraints, Rejections, Suspe
     Buffering(World world, Instance instance) {
       super(world, instance);
       this.full = 3 * world.parcelItems;
+    }
+
+    @Override
+    public SinkParts parts() {
+      return super.parts().withCommits(this);
     }
 
     @Override

@@ -6,9 +6,9 @@ import com.mongodb.client.MongoCollection;
 import dev.millrace.lab.Lab;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
-import dev.millrace.sink.BufferingSink;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.batch.Parcel;
+import dev.millrace.sink.parts.Commits;
 import dev.millrace.table.MissingValues;
 import java.math.BigDecimal;
 import java.math.MathContext;
@@ -93,9 +93,7 @@ public abstract class QueryContractTest {
       batch.add(changes.insert(collection, documents.get(i)));
       if (i == 0 || i == documents.size() - 1 || random.nextInt(20) == 0) {
         batch.send(changes.checkpoint(TERM)).await();
-        if (sink instanceof BufferingSink buffering) {
-          buffering.commit();
-        }
+        sink.parts().commits().ifPresent(Commits::commit);
         batch = sink.newParcel();
       }
     }

@@ -60,6 +60,14 @@ public final class SinkParts {
     return new SinkParts(parts.with(Suspending.class, part));
   }
 
+  public Optional<Commits> commits() {
+    return parts.find(Commits.class);
+  }
+
+  public SinkParts withCommits(Commits part) {
+    return new SinkParts(parts.with(Commits.class, part));
+  }
+
   /** The interfaces of the parts that are present. */
   public Set<Class<?>> types() {
     return parts.types();

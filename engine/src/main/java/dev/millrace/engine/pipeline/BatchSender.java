@@ -8,16 +8,14 @@ import dev.millrace.internal.time.Activity;
 import dev.millrace.internal.time.ActivityClock;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
-import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
-import dev.millrace.sink.BufferingSink;
-import dev.millrace.sink.Sink;
 import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
+import dev.millrace.sink.parts.Commits;
+import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.sink.parts.Suspending;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +31,7 @@ final class BatchSender {
   private final MetricsRecorder metrics;
   private final Duration idleDelay;
   private final LongSupplier nanoClock;
-  private final Sink sink;
+  private final @Nullable Commits commits;
   private final Optional<Suspending> suspending;
   private final Sequencer sequencer;
   private final SnapshotCoordinator coordinator;
@@ -49,7 +47,7 @@ final class BatchSender {
   /** Whether the target has accepted any change or row since this start, committed or not. */
   private boolean isWarm;
 
-  /** What a {@link BufferingSink} has written since its last commit. */
+  /** What a sink with {@link Commits} has written since its last commit. */
   private @Nullable WrittenBatches uncommitted;
 
   /** The checkpoint of the last batch that was sent. */
@@ -81,8 +79,9 @@ final class BatchSender {
       MemoryShare memory,
       LongSupplier nanoClock) {
     this.lead = opened.lead();
-    this.sink = opened.sink();
-    this.suspending = sink.parts().suspending();
+    SinkParts parts = opened.sink().parts();
+    this.commits = parts.commits().orElse(null);
+    this.suspending = parts.suspending();
     this.idleDelay = opened.source().idleDelay();
     this.acknowledged = opened.start();
     this.sent = opened.start();
@@ -111,9 +110,8 @@ final class BatchSender {
     }
     long bytes = batch.bytes();
     sent = sequencer.checkpoint();
-    Set<Namespace> resumed = coordinator.toResume();
-    suspending.ifPresent(it -> it.continuesFrom(acknowledged, resumed));
-    if (!(sink instanceof BufferingSink)) {
+    suspending.ifPresent(it -> it.continuesFrom(acknowledged, coordinator.toResume()));
+    if (commits == null) {
       metrics.storing(
           new WrittenBatches(
               sent, sequencer.covered(), counted, bytes, tally, nanoClock.getAsLong()),
@@ -137,7 +135,7 @@ final class BatchSender {
       WrittenBatches batch =
           new WrittenBatches(
               through, it.covered(), it.counted(), it.bytes(), it.tally(), nanoClock.getAsLong());
-      if (sink instanceof BufferingSink) {
+      if (commits != null) {
         uncommitted = uncommitted == null ? batch : uncommitted.then(batch);
       } else {
         acknowledge(batch, through);
@@ -147,24 +145,24 @@ final class BatchSender {
 
   boolean isCommitDue() {
     WrittenBatches written = uncommitted;
-    if (written == null || !(sink instanceof BufferingSink buffering)) {
+    if (written == null || commits == null) {
       return false;
     }
     CopyState progress = written.checkpoint().copy();
-    return buffering.needsCommit()
-        || nanoClock.getAsLong() - written.sinceNanos() >= buffering.commitInterval().toNanos()
+    return commits.needsCommit()
+        || nanoClock.getAsLong() - written.sinceNanos() >= commits.commitInterval().toNanos()
         || progress.consistent() != acknowledged.copy().consistent()
         || coordinator.waitsForCommit(progress);
   }
 
-  /** Commits the batches that were sent to a {@link BufferingSink}, if there are any. */
+  /** Commits the batches that were sent to a sink with {@link Commits}, if there are any. */
   void commit() {
     awaitInFlight();
     WrittenBatches written = uncommitted;
-    if (written != null && sink instanceof BufferingSink buffering) {
+    if (written != null && commits != null) {
       lead.confirm();
       metrics.storing(written, acknowledged.position());
-      acknowledge(written, ActivityClock.call(Activity.WRITING, buffering::commit));
+      acknowledge(written, ActivityClock.call(Activity.WRITING, commits::commit));
       uncommitted = null;
     }
   }

@@ -4,7 +4,7 @@ import dev.millrace.model.Checkpoint;
 
 /**
  * Batches that the target has accepted, and that count as delivered together: one batch, or all
- * that a {@link dev.millrace.sink.BufferingSink} has not committed yet.
+ * that a sink with {@link dev.millrace.sink.parts.Commits} has not committed yet.
  *
  * @param checkpoint that of the last batch
  * @param covered the checkpoint covers all events up to this time

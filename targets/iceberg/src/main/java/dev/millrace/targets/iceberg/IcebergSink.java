@@ -12,12 +12,12 @@ import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.owner.SeizingSink;
-import dev.millrace.sink.BufferingSink;
 import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.batch.WrittenBeside;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.sink.parts.CollectionListing;
+import dev.millrace.sink.parts.Commits;
 import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.table.TableParcel;
 import dev.millrace.targets.iceberg.catalog.IcebergFailures;
@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs a {@link LakeWriter} on a thread of its own: batches, commits and maintenance take turns.
  */
-final class IcebergSink extends TableWriter implements BufferingSink, SeizingSink {
+final class IcebergSink extends TableWriter implements Commits, SeizingSink {
   /** Usually enough to unlock the index, which spares the next start from building another one. */
   private static final Duration CLOSE_WITHIN = Duration.ofSeconds(2);
 
@@ -233,7 +233,9 @@ final class IcebergSink extends TableWriter implements BufferingSink, SeizingSin
 
   @Override
   public SinkParts parts() {
-    return bookkeepingParts().withListing(CollectionListing.of(this::collections));
+    return bookkeepingParts()
+        .withListing(CollectionListing.of(this::collections))
+        .withCommits(this);
   }
 
   @Override

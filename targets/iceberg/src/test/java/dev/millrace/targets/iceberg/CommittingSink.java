@@ -9,6 +9,7 @@ import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.internal.sweep.SweepCheck;
 import dev.millrace.sink.internal.sweep.SweepingSink;
+import dev.millrace.sink.parts.Commits;
 import dev.millrace.sink.parts.SinkParts;
 import java.util.Optional;
 
@@ -69,7 +70,7 @@ record CommittingSink(IcebergSink sink) implements Sink, SweepingSink {
 
   @Override
   public SinkParts parts() {
-    return sink.parts();
+    return sink.parts().without(Commits.class);
   }
 
   @Override
