@@ -64,7 +64,7 @@ public abstract class QueryContractTest {
     try (Sink sink = openSink()) {
       deliver(sink, orders, documents, new Random(seed));
       Map<String, Long> named =
-          MissingValues.byField(sink.missingValues().getOrDefault(orders, Map.of()));
+          MissingValues.byField(sink.parts().missingValues().getOrDefault(orders, Map.of()));
       for (ApplicationField field : ApplicationField.ALL) {
         BsonDocument expected = aggregate(source, field.name());
         long missing =

@@ -23,6 +23,7 @@ import dev.millrace.sink.internal.Escalation;
 import dev.millrace.sink.internal.RecoveringSink;
 import dev.millrace.sink.internal.TimedSink;
 import dev.millrace.sink.parts.CollectionListing;
+import dev.millrace.sink.parts.ColumnCounts;
 import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.table.MissingTables;
 import dev.millrace.table.TableOptions;
@@ -55,7 +56,7 @@ import org.jspecify.annotations.Nullable;
  * prevent it, by making the requests of earlier connections fail: see {@link
  * TableStorage#takeOver}.
  */
-final class StorageSink extends TableWriter implements TimedSink {
+final class StorageSink extends TableWriter implements TimedSink, ColumnCounts {
   private final TableStorage storage;
   private final TableOptions options;
   private final String pipeline;
@@ -193,7 +194,8 @@ final class StorageSink extends TableWriter implements TimedSink {
   public SinkParts parts() {
     return bookkeepingParts()
         .withListing(CollectionListing.of(this::collections))
-        .withEmptinessCheck(this::areEmpty);
+        .withEmptinessCheck(this::areEmpty)
+        .withColumnCounts(this);
   }
 
   private Set<Namespace> collections() {
@@ -204,13 +206,11 @@ final class StorageSink extends TableWriter implements TimedSink {
     return thread.call(() -> tables.catalog().areEmpty(collections));
   }
 
-  /** The number of values that did not fit their columns since the sink was opened. */
   @Override
   public long mismatches() {
     return tables.missingValues().total();
   }
 
-  /** The numbers of values that did not fit their columns, by collection and field. */
   @Override
   public Map<Namespace, Map<MissingField, Long>> missingValues() {
     return tables.missingValues().byField();

@@ -1,6 +1,7 @@
 package dev.millrace.sink.parts;
 
 import dev.millrace.internal.PartSet;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Reason;
 import java.util.Map;
@@ -68,6 +69,14 @@ public final class SinkParts {
     return new SinkParts(parts.with(Commits.class, part));
   }
 
+  public Optional<ColumnCounts> columnCounts() {
+    return parts.find(ColumnCounts.class);
+  }
+
+  public SinkParts withColumnCounts(ColumnCounts part) {
+    return new SinkParts(parts.with(ColumnCounts.class, part));
+  }
+
   /** The interfaces of the parts that are present. */
   public Set<Class<?>> types() {
     return parts.types();
@@ -99,5 +108,9 @@ public final class SinkParts {
 
   public Map<Namespace, String> bookmarks() {
     return suspending().map(Suspending::bookmarks).orElse(Map.of());
+  }
+
+  public Map<Namespace, Map<MissingField, Long>> missingValues() {
+    return columnCounts().map(ColumnCounts::missingValues).orElse(Map.of());
   }
 }

@@ -92,7 +92,7 @@ final class StatusPublisher {
             run.opened().term(),
             run.copy(),
             sink.parts().deadLetters(),
-            sink.missingValues());
+            sink.parts().missingValues());
     status = status.afterRun(keepsView ? ended.copy() : CopyView.NONE, ended);
   }
 

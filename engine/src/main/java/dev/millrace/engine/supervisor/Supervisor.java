@@ -21,6 +21,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.internal.TimedSink;
+import dev.millrace.sink.parts.ColumnCounts;
 import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.source.internal.views.ViewState;
 import java.time.Instant;
@@ -189,7 +190,7 @@ public final class Supervisor implements AutoCloseable {
    * not run.
    */
   public long mismatches() {
-    return sink().map(Sink::mismatches).orElse(0L);
+    return sinkParts().columnCounts().map(ColumnCounts::mismatches).orElse(0L);
   }
 
   /**
@@ -197,7 +198,7 @@ public final class Supervisor implements AutoCloseable {
    * empty while the pipeline does not run.
    */
   public Map<Namespace, Map<MissingField, Long>> missingValues() {
-    return sink().map(Sink::missingValues).orElse(Map.of());
+    return sinkParts().missingValues();
   }
 
   /**

@@ -26,6 +26,7 @@ import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.sink.internal.TimedSink;
 import dev.millrace.sink.parts.CollectionListing;
+import dev.millrace.sink.parts.ColumnCounts;
 import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.sink.parts.TableConstraints;
 import dev.millrace.sql.batch.AnnouncedBatch;
@@ -84,7 +85,8 @@ import org.bson.BsonValue;
  * which other connections write ({@code EarlyWrites}), can commit before their batch. A separate
  * thread writes, so that the next batch is converted meanwhile.
  */
-public final class SqlSink extends TableWriter implements TimedSink, TableConstraints {
+public final class SqlSink extends TableWriter
+    implements TimedSink, TableConstraints, ColumnCounts {
 
   /**
    * An idle sink checks that the database has not lost the last batch, as it can in a failover.
@@ -272,7 +274,8 @@ public final class SqlSink extends TableWriter implements TimedSink, TableConstr
     return bookkeepingParts()
         .withListing(CollectionListing.of(this::collections))
         .withEmptinessCheck(this::areEmpty)
-        .withConstraints(this);
+        .withConstraints(this)
+        .withColumnCounts(this);
   }
 
   /**
@@ -317,13 +320,11 @@ public final class SqlSink extends TableWriter implements TimedSink, TableConstr
     return call(() -> new EmptyTables(database, config).among(collections));
   }
 
-  /** The number of values that did not fit their columns since the sink was opened. */
   @Override
   public long mismatches() {
     return catalog.map(it -> it.mismatches().total()).orElse(0L);
   }
 
-  /** Counts the values that did not fit their columns, by collection and field. */
   @Override
   public Map<Namespace, Map<MissingField, Long>> missingValues() {
     return catalog.map(it -> it.mismatches().byField()).orElse(Map.of());

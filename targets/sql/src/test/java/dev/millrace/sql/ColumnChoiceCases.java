@@ -318,7 +318,8 @@ public abstract class ColumnChoiceCases extends ColumnFixture {
             lines(
                 "SELECT id FROM orders WHERE f280 IS NOT NULL AND (f1198 IS NULL) = (_mismatches IS NOT NULL)"))
         .hasSize(1);
-    assertThat(warnings("MISMATCH").contains("no room")).isEqualTo(sink.mismatches() > 0);
+    assertThat(warnings("MISMATCH").contains("no room"))
+        .isEqualTo(sink.parts().columnCounts().orElseThrow().mismatches() > 0);
   }
 
   @SystemTest

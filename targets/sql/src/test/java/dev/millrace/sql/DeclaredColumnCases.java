@@ -284,7 +284,7 @@ public abstract class DeclaredColumnCases extends ColumnFixture {
     assertThat(warnings("MISMATCH"))
         .contains("column amount", "column due", "cannot convert")
         .doesNotContain("secret", "--retype");
-    assertThat(MissingValues.byField(sink.missingValues().get(ORDERS)))
+    assertThat(MissingValues.byField(sink.parts().missingValues().get(ORDERS)))
         .isEqualTo(Map.of("amount", 2L, "due", 1L));
     assertAllSame(settings("{}"), orders);
   }

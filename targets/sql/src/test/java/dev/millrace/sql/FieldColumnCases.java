@@ -97,7 +97,7 @@ public abstract class FieldColumnCases extends ColumnFixture {
             "b|null|7|" + place().truth(true),
             "c|null|null|" + place().truth(true),
             "d|null|null|" + place().truth(false));
-    assertThat(sink.mismatches()).isEqualTo(3);
+    assertThat(sink.parts().columnCounts().orElseThrow().mismatches()).isEqualTo(3);
     assertThat(lines("SELECT total FROM totals")).containsExactly("5");
     assertThat(lines("SELECT document ->> 'total' FROM orders WHERE id = 'b'"))
         .containsExactly("many");

@@ -33,15 +33,15 @@ public abstract class StaleColumnCases extends ColumnFixture {
     deliver(order("{_id: 1, zip: 1, items: [{n: 1}]}"));
     for (int i = 0; i < 3; i++) {
       deliver(order("{_id: 2, zip: 'a', items: [{n: 'b'}, {n: 'c'}], i: %d}".formatted(i)));
-      assertThat(sink.missingValues())
+      assertThat(sink.parts().missingValues())
           .isEqualTo(
               Map.of(ORDERS, Map.of(MissingField.of("zip"), 1L, MissingField.of("items.n"), 2L)));
     }
     deliver(order("{_id: 2, zip: 2, items: [{n: 'b'}]}"));
-    assertThat(sink.missingValues())
+    assertThat(sink.parts().missingValues())
         .isEqualTo(Map.of(ORDERS, Map.of(MissingField.of("items.n"), 1L)));
     deliver(order("{_id: 2}"));
-    assertThat(sink.missingValues()).isEmpty();
+    assertThat(sink.parts().missingValues()).isEmpty();
   }
 
   @Test
@@ -52,15 +52,15 @@ public abstract class StaleColumnCases extends ColumnFixture {
     deliver(order("{_id: 2, zip: 'a', items: [{n: 'b'}, {n: 'c'}]}"));
     Map<MissingField, Long> counts =
         Map.of(MissingField.of("zip"), 1L, MissingField.of("items.n"), 2L);
-    assertThat(sink.missingValues()).isEqualTo(Map.of(ORDERS, counts));
+    assertThat(sink.parts().missingValues()).isEqualTo(Map.of(ORDERS, counts));
     try (TableView view = place().view(settings("{child_tables: ['items']}"), "orders")) {
       assertThat(view.countMissingValues(ORDERS)).contains(counts);
     }
 
     deliver(source.rename(ORDERS, sales));
-    assertThat(sink.missingValues()).isEqualTo(Map.of(sales, counts));
+    assertThat(sink.parts().missingValues()).isEqualTo(Map.of(sales, counts));
     deliver(source.drop(sales));
-    assertThat(sink.missingValues()).isEmpty();
+    assertThat(sink.parts().missingValues()).isEmpty();
   }
 
   @Test

@@ -66,8 +66,8 @@ class CrateColumnsTest extends ColumnsFixture {
     assertThat(missing)
         .filteredOn(it -> it.cause() != Cause.OTHER_TYPE)
         .containsExactly(Cause.RIGHT_TYPE.in("nan"));
-    assertThat(sink.missingValues().get(ORDERS)).containsOnlyKeys(missing);
-    assertThat(sink.mismatches()).isEqualTo(5);
+    assertThat(sink.parts().missingValues().get(ORDERS)).containsOnlyKeys(missing);
+    assertThat(sink.parts().columnCounts().orElseThrow().mismatches()).isEqualTo(5);
 
     crate.run("UPDATE %s SET data['taken'] = 6 WHERE oid = '1'".formatted(table(ORDERS)));
     assertThat(differingRows()).containsExactly("1");
@@ -94,7 +94,7 @@ class CrateColumnsTest extends ColumnsFixture {
     write(sink, document.replace("?", "1"), document.replace("?", "'x'"));
     assertThat(differingRows()).isEmpty();
     assertThat(lacking).containsExactly("a\\.b", "c%2Ed", "event.$os", "items.e[0]");
-    assertThat(sink.missingValues().get(ORDERS)).containsOnlyKeys(missing);
+    assertThat(sink.parts().missingValues().get(ORDERS)).containsOnlyKeys(missing);
 
     Map<String, ColumnType> types = new HashMap<>();
     lacking.forEach(field -> types.put(field, ColumnType.TEXT));
@@ -116,7 +116,7 @@ class CrateColumnsTest extends ColumnsFixture {
     assertThat(differingRows()).isEmpty();
     assertThat(lacking)
         .isEqualTo(crate.version().isBefore(5, 10) ? List.of("", "items.") : List.of(".f"));
-    assertThat(sink.missingValues().get(ORDERS)).containsOnlyKeys(missing);
+    assertThat(sink.parts().missingValues().get(ORDERS)).containsOnlyKeys(missing);
   }
 
   @Test
@@ -225,9 +225,10 @@ class CrateColumnsTest extends ColumnsFixture {
         "{_id: 2, 'a.b': 3.5}",
         "{_id: 3, 'a.b': 'x', 'a%2Eb': 4}");
     assertThat(select("data['a%2Eb']")).containsExactly("1", "null", "4");
-    assertThat(sink.missingValues().get(ORDERS)).isEqualTo(Map.of(MissingField.of("a\\.b"), 3L));
+    assertThat(sink.parts().missingValues().get(ORDERS))
+        .isEqualTo(Map.of(MissingField.of("a\\.b"), 3L));
     write(sink, "{_id: 2, 'a.b': 3.5}");
-    assertThat(sink.missingValues().get(ORDERS))
+    assertThat(sink.parts().missingValues().get(ORDERS))
         .as("after a second write")
         .isEqualTo(Map.of(MissingField.of("a\\.b"), 3L));
 

@@ -17,6 +17,7 @@ import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.batch.WrittenBeside;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.sink.parts.CollectionListing;
+import dev.millrace.sink.parts.ColumnCounts;
 import dev.millrace.sink.parts.Commits;
 import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.table.TableParcel;
@@ -46,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs a {@link LakeWriter} on a thread of its own: batches, commits and maintenance take turns.
  */
-final class IcebergSink extends TableWriter implements Commits, SeizingSink {
+final class IcebergSink extends TableWriter implements Commits, ColumnCounts, SeizingSink {
   /** Usually enough to unlock the index, which spares the next start from building another one. */
   private static final Duration CLOSE_WITHIN = Duration.ofSeconds(2);
 
@@ -235,7 +236,8 @@ final class IcebergSink extends TableWriter implements Commits, SeizingSink {
   public SinkParts parts() {
     return bookkeepingParts()
         .withListing(CollectionListing.of(this::collections))
-        .withCommits(this);
+        .withCommits(this)
+        .withColumnCounts(this);
   }
 
   @Override

@@ -70,11 +70,11 @@ class MappingsTest extends SearchFixture {
     assertThat(live.find("orders", "{term: {'_millrace.lacks': 'n'}}")).containsExactly("1");
     assertThat(named())
         .isEqualTo(Map.of("n", 1L, "at", 1L, "name", 1L, "on", 1L))
-        .isEqualTo(MissingValues.byField(sink.missingValues().get(ORDERS)));
+        .isEqualTo(MissingValues.byField(sink.parts().missingValues().get(ORDERS)));
     assertThat(differing(odd, usual)).isEmpty();
     insert("{_id: 1, n: 1}");
     assertThat(named()).isEmpty();
-    assertThat(sink.missingValues()).isEmpty();
+    assertThat(sink.parts().missingValues()).isEmpty();
   }
 
   @Test

@@ -84,7 +84,7 @@ class RebuildTest extends SearchFixture {
       assertThat(live.call("GET ~*").propertyNames()).containsExactly(next);
       assertThat(live.stats("orders", "price").path("sum").asInt()).isEqualTo(3);
       assertThat(named()).isEmpty();
-      assertThat(sink.missingValues()).isEmpty();
+      assertThat(sink.parts().missingValues()).isEmpty();
     }
   }
 

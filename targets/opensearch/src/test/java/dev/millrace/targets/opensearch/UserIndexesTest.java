@@ -270,7 +270,7 @@ class UserIndexesTest extends SearchFixture {
     assertThat(live.find("orders", "{term: {from: '127.0.0.1'}}")).containsExactly("2", "3");
     assertThat(named()).isEqualTo(Map.of("from", 1L, "day", 1L, "at", 2L, "at.street", 1L));
     assertThat(differing(documents)).isEmpty();
-    assertThat(sink.missingValues().get(ORDERS))
+    assertThat(sink.parts().missingValues().get(ORDERS))
         .containsKeys(Cause.KEPT_MAPPING.in("from"), Cause.UNMAPPED.in("at.street"));
   }
 

@@ -319,7 +319,7 @@ class SideConnectionsTest {
 
     assertThat(reading.count(ORDERS)).isEqualTo(16);
     assertThat(sinks.getLast().parts().deadLetters()).isEqualTo(2);
-    assertThat(sinks.getLast().mismatches()).isEqualTo(1);
+    assertThat(sinks.getLast().parts().columnCounts().orElseThrow().mismatches()).isEqualTo(1);
   }
 
   @Test
