@@ -1,8 +1,5 @@
 package dev.millrace.sink;
 
-import dev.millrace.model.Finding;
-import java.util.List;
-
 /** What the engine assumes of a {@link Sink} that implements only the required methods. */
 public interface SinkDefaults {
 
@@ -17,14 +14,5 @@ public interface SinkDefaults {
   /** Whether rows stay when their collection is dropped. Snapshots then keep them too. */
   default boolean keepsDropped() {
     return false;
-  }
-
-  /**
-   * Changes of tables, such as new columns, that the target completes after their batch: a warning
-   * for each table that is blocked, and {@link Finding#ok} for each that is under way. Thread-safe;
-   * must not block.
-   */
-  default List<Finding> postponedChanges() {
-    return List.of();
   }
 }

@@ -77,6 +77,14 @@ public final class SinkParts {
     return new SinkParts(parts.with(ColumnCounts.class, part));
   }
 
+  public Optional<Postponing> postponing() {
+    return parts.find(Postponing.class);
+  }
+
+  public SinkParts withPostponing(Postponing part) {
+    return new SinkParts(parts.with(Postponing.class, part));
+  }
+
   /** The interfaces of the parts that are present. */
   public Set<Class<?>> types() {
     return parts.types();

@@ -22,6 +22,7 @@ import dev.millrace.model.Position;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.internal.TimedSink;
 import dev.millrace.sink.parts.ColumnCounts;
+import dev.millrace.sink.parts.Postponing;
 import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.source.internal.views.ViewState;
 import java.time.Instant;
@@ -206,7 +207,7 @@ public final class Supervisor implements AutoCloseable {
    * pipeline does not run.
    */
   public List<Finding> postponedChanges() {
-    return sink().map(Sink::postponedChanges).orElse(List.of());
+    return sinkParts().postponing().map(Postponing::postponedChanges).orElse(List.of());
   }
 
   /** See {@link TimedSink}; empty while the pipeline does not run, or if its target cannot tell. */

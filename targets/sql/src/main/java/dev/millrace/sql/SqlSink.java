@@ -275,7 +275,8 @@ public final class SqlSink extends TableWriter
         .withListing(CollectionListing.of(this::collections))
         .withEmptinessCheck(this::areEmpty)
         .withConstraints(this)
-        .withColumnCounts(this);
+        .withColumnCounts(this)
+        .withPostponing(this::postponedChanges);
   }
 
   /**
@@ -376,8 +377,7 @@ public final class SqlSink extends TableWriter
     return times.shares();
   }
 
-  @Override
-  public List<Finding> postponedChanges() {
+  private List<Finding> postponedChanges() {
     return postponed.map(PostponedWork::notices).orElse(List.of());
   }
 

@@ -85,12 +85,14 @@ class PostgresPostponedTest extends ColumnFixture {
   }
 
   private String notices() {
-    return sink.postponedChanges().stream().map(Finding::message).collect(Collectors.joining("\n"));
+    return sink.parts().postponing().orElseThrow().postponedChanges().stream()
+        .map(Finding::message)
+        .collect(Collectors.joining("\n"));
   }
 
   private void complete() throws SQLException {
     endReading();
-    idleUntil(() -> sink.postponedChanges().isEmpty());
+    idleUntil(() -> sink.parts().postponing().orElseThrow().postponedChanges().isEmpty());
     assertThat(
             lines("SELECT id FROM millrace_unfilled UNION SELECT change FROM millrace_postponed"))
         .isEmpty();

@@ -339,7 +339,7 @@ class ReadAheadTest {
         .await();
 
     assertThat(reading.lines("SELECT added FROM orders WHERE id = '0'")).containsExactly("7");
-    assertThat(sink.postponedChanges()).isEmpty();
+    assertThat(sink.parts().postponing().orElseThrow().postponedChanges()).isEmpty();
     assertThat(heldReaders()).isEmpty();
   }
 

@@ -106,6 +106,6 @@ class TemporaryTablesTest extends ColumnFixture {
 
     assertThat(lines("SELECT id FROM seen")).isEmpty();
     assertThat(lines("SELECT id FROM orders")).containsExactly("1");
-    assertThat(((SqlSink) sink).postponedChanges()).isEmpty();
+    assertThat(((SqlSink) sink).parts().postponing().orElseThrow().postponedChanges()).isEmpty();
   }
 }
