@@ -13,7 +13,6 @@ import dev.millrace.owner.OwningSink;
 import dev.millrace.owner.SeizingSink;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.internal.RecoveringSink;
-import dev.millrace.sink.internal.TimedSink;
 import dev.millrace.sink.internal.sweep.SweepingSink;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
@@ -72,8 +71,7 @@ public final class Forwarding<T> {
                   OwningSink.class,
                   RecoveringSink.class,
                   SeizingSink.class,
-                  SweepingSink.class,
-                  TimedSink.class));
+                  SweepingSink.class));
 
   private final Class<T> type;
   private final Function<T, ? extends T> wrap;

@@ -21,7 +21,6 @@ import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.sink.internal.RecoveringSink;
-import dev.millrace.sink.internal.TimedSink;
 import dev.millrace.sink.parts.CollectionListing;
 import dev.millrace.sink.parts.ColumnCounts;
 import dev.millrace.sink.parts.SinkParts;
@@ -56,7 +55,7 @@ import org.jspecify.annotations.Nullable;
  * prevent it, by making the requests of earlier connections fail: see {@link
  * TableStorage#takeOver}.
  */
-final class StorageSink extends TableWriter implements TimedSink, ColumnCounts {
+final class StorageSink extends TableWriter implements ColumnCounts {
   private final TableStorage storage;
   private final TableOptions options;
   private final String pipeline;
@@ -195,7 +194,8 @@ final class StorageSink extends TableWriter implements TimedSink, ColumnCounts {
     return bookkeepingParts()
         .withListing(CollectionListing.of(this::collections))
         .withEmptinessCheck(this::areEmpty)
-        .withColumnCounts(this);
+        .withColumnCounts(this)
+        .withTableTimes(() -> tables.times.shares());
   }
 
   private Set<Namespace> collections() {
@@ -257,10 +257,5 @@ final class StorageSink extends TableWriter implements TimedSink, ColumnCounts {
     calls.refuseFurtherCalls();
     thread.close();
     storage.close();
-  }
-
-  @Override
-  public Map<Namespace, Double> tableShares() {
-    return tables.times.shares();
   }
 }

@@ -85,6 +85,14 @@ public final class SinkParts {
     return new SinkParts(parts.with(Postponing.class, part));
   }
 
+  public Optional<TableTimes> tableTimes() {
+    return parts.find(TableTimes.class);
+  }
+
+  public SinkParts withTableTimes(TableTimes part) {
+    return new SinkParts(parts.with(TableTimes.class, part));
+  }
+
   /** The interfaces of the parts that are present. */
   public Set<Class<?>> types() {
     return parts.types();

@@ -19,11 +19,10 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
-import dev.millrace.sink.Sink;
-import dev.millrace.sink.internal.TimedSink;
 import dev.millrace.sink.parts.ColumnCounts;
 import dev.millrace.sink.parts.Postponing;
 import dev.millrace.sink.parts.SinkParts;
+import dev.millrace.sink.parts.TableTimes;
 import dev.millrace.source.internal.views.ViewState;
 import java.time.Instant;
 import java.util.List;
@@ -210,13 +209,11 @@ public final class Supervisor implements AutoCloseable {
     return sinkParts().postponing().map(Postponing::postponedChanges).orElse(List.of());
   }
 
-  /** See {@link TimedSink}; empty while the pipeline does not run, or if its target cannot tell. */
+  /**
+   * See {@link TableTimes}; empty while the pipeline does not run, or if its target cannot tell.
+   */
   public Map<Namespace, Double> tableShares() {
-    return sink().orElse(null) instanceof TimedSink it ? it.tableShares() : Map.of();
-  }
-
-  private Optional<Sink> sink() {
-    return loop.running().map(it -> it.opened().sink());
+    return sinkParts().tableTimes().map(TableTimes::tableShares).orElse(Map.of());
   }
 
   private SinkParts sinkParts() {

@@ -24,7 +24,6 @@ import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.internal.Escalation;
-import dev.millrace.sink.internal.TimedSink;
 import dev.millrace.sink.parts.CollectionListing;
 import dev.millrace.sink.parts.ColumnCounts;
 import dev.millrace.sink.parts.SinkParts;
@@ -85,8 +84,7 @@ import org.bson.BsonValue;
  * which other connections write ({@code EarlyWrites}), can commit before their batch. A separate
  * thread writes, so that the next batch is converted meanwhile.
  */
-public final class SqlSink extends TableWriter
-    implements TimedSink, TableConstraints, ColumnCounts {
+public final class SqlSink extends TableWriter implements TableConstraints, ColumnCounts {
 
   /**
    * An idle sink checks that the database has not lost the last batch, as it can in a failover.
@@ -276,7 +274,8 @@ public final class SqlSink extends TableWriter
         .withEmptinessCheck(this::areEmpty)
         .withConstraints(this)
         .withColumnCounts(this)
-        .withPostponing(this::postponedChanges);
+        .withPostponing(this::postponedChanges)
+        .withTableTimes(times::shares);
   }
 
   /**
@@ -370,11 +369,6 @@ public final class SqlSink extends TableWriter
             ? batchChain.isCheckDue(checkAfter)
             : batchChain.isCheckDue())
         || postponed.filter(PostponedWork::isDue).isPresent();
-  }
-
-  @Override
-  public Map<Namespace, Double> tableShares() {
-    return times.shares();
   }
 
   private List<Finding> postponedChanges() {

@@ -1,10 +1,11 @@
-package dev.millrace.sink.internal;
+package dev.millrace.sink.parts;
 
 import dev.millrace.model.Namespace;
 import java.util.Map;
 
-/** A sink that can tell how long the writes to each table take. */
-public interface TimedSink {
+/** Tells how long the writes to each table take. */
+@FunctionalInterface
+public interface TableTimes {
   /** The fraction of the recent time that each collection's writes have taken. Thread-safe. */
   Map<Namespace, Double> tableShares();
 }
