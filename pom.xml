@@ -536,6 +536,11 @@
                 <exclude>*.internal</exclude>
                 <exclude>dev.millrace.sink.Sink</exclude>
                 <exclude>dev.millrace.sink.SinkDefaults</exclude>
+                <exclude>dev.millrace.targets.Target</exclude>
+                <exclude>dev.millrace.targets.TargetDefaults</exclude>
+                <exclude>dev.millrace.table.TableView</exclude>
+                <exclude>dev.millrace.writer.TableTarget</exclude>
+                <exclude>dev.millrace.writer.TargetWithTables</exclude>
                 <!-- Only an override is gone. TableTarget still inherits the method from Target. -->
                 <exclude>dev.millrace.writer.TableTarget#foreignRows(java.lang.String,java.util.Set,java.util.Set)</exclude>
               </excludes>

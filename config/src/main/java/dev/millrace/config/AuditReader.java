@@ -1,5 +1,7 @@
 package dev.millrace.config;
 
+import static dev.millrace.targets.TargetTraits.Flag.CAN_BE_AUDITED;
+
 import dev.millrace.settings.Values;
 import dev.millrace.source.CopyPlan;
 import dev.millrace.source.CopyPlan.Snapshot;
@@ -62,7 +64,7 @@ final class AuditReader {
 
   private void refuseWhatCannotWork(
       AuditConfig audit, SourceConfig source, Target target, CopyPlan copy) {
-    if (!target.canBeAudited()) {
+    if (!target.traits().has(CAN_BE_AUDITED)) {
       pipeline.fault(
           KEY,
           "an audit of a target of type " + target.type(),

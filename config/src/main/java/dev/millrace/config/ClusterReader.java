@@ -165,7 +165,7 @@ final class ClusterReader {
             ? Optional.of(Obstacle.LOCAL_FILE)
             : Optional.empty();
     local
-        .or(() -> pipeline.target().againstSeveralInstances())
+        .or(() -> pipeline.target().traits().againstSeveralInstances())
         .ifPresent(obstacle ->
             errors.add(
                 keyName.apply(Key.SIZE),

@@ -208,7 +208,7 @@ final class FileReader {
             Section.quoted(pipeline.name()) + ", which another pipeline already has",
             "a unique name");
       }
-      Optional<Exclusive> exclusive = pipeline.target().exclusive();
+      Optional<Exclusive> exclusive = pipeline.target().traits().exclusive();
       if (exclusive.isPresent()
           && !targets.add(pipeline.target().type() + exclusive.get().place())) {
         problems.add(

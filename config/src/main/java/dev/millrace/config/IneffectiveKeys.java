@@ -1,6 +1,7 @@
 package dev.millrace.config;
 
 import static dev.millrace.settings.IgnoredSetting.because;
+import static dev.millrace.targets.TargetTraits.Flag.CAN_BE_AUDITED;
 
 import dev.millrace.source.PreImage;
 import dev.millrace.source.mongo.IgnoredUriParts;
@@ -43,7 +44,8 @@ final class IneffectiveKeys {
           because("this target needs whole documents, so Millrace looks them up", "Remove it"));
     }
     // Only a target that holds current documents can be audited.
-    if (written.preImage() == PreImage.WHEN_AVAILABLE && pipeline.target().canBeAudited()) {
+    if (written.preImage() == PreImage.WHEN_AVAILABLE
+        && pipeline.target().traits().has(CAN_BE_AUDITED)) {
       source.ignored("pre_images", because("this target stores no pre-images", "Remove it"));
     }
     if (!written.secondaries().serveSnapshots()) {

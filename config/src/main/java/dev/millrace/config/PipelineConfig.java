@@ -1,5 +1,10 @@
 package dev.millrace.config;
 
+import static dev.millrace.targets.TargetTraits.Flag.CAN_BE_AUDITED;
+import static dev.millrace.targets.TargetTraits.Flag.GATHERS_CHANGES;
+import static dev.millrace.targets.TargetTraits.Flag.KEEPS_DROPPED;
+import static dev.millrace.targets.TargetTraits.Flag.SOFT_DELETES;
+
 import dev.millrace.checkpoint.internal.scope.FilterFingerprints;
 import dev.millrace.checkpoint.internal.scope.RecordedPrivateFields;
 import dev.millrace.model.LastingSetting;
@@ -88,7 +93,7 @@ public record PipelineConfig(
    * @param foreign the collections whose tables have rows of another writer
    */
   public PipelineConfig overwriting(Set<Namespace> foreign) {
-    return with(copy.with(new CopyPlan.Overwrite(foreign, target.canBeAudited())));
+    return with(copy.with(new CopyPlan.Overwrite(foreign, target.traits().has(CAN_BE_AUDITED))));
   }
 
   PipelineConfig with(LoginFiles files) {
@@ -111,12 +116,12 @@ public record PipelineConfig(
 
   /** The rows that stay in the target although their documents no longer exist. */
   public KeptRows keptRows() {
-    return new KeptRows(source.operations(), target.keepsDropped());
+    return new KeptRows(source.operations(), target.traits().has(KEEPS_DROPPED));
   }
 
   /** Whether the target keeps any rows of deleted documents, also as soft deletes. */
   public boolean keepsRows() {
-    return keptRows().anyWith(target.softDeletes());
+    return keptRows().anyWith(target.traits().has(SOFT_DELETES));
   }
 
   /**
@@ -124,17 +129,18 @@ public record PipelineConfig(
    * document's state, which matters to a history and to the rows of deleted documents.
    */
   public Duration gather() {
-    boolean recordsStates = target.keepsHistory() || keepsRows();
+    boolean recordsStates = target.traits().keepsHistory() || keepsRows();
     boolean mayMissStates = recordsStates && source.fullDocument() != FullDocument.POST_IMAGE;
     return limits
         .gather()
-        .orElse(target.gathersChanges() && !mayMissStates ? USUAL_GATHER : Duration.ZERO);
+        .orElse(
+            target.traits().has(GATHERS_CHANGES) && !mayMissStates ? USUAL_GATHER : Duration.ZERO);
   }
 
   /** All settings that the checkpoint records. */
   public List<LastingSetting> recordedSettings() {
     List<LastingSetting> all = new ArrayList<>(lastingSettings());
-    Map<String, String> further = new TreeMap<>(target.rowSettings());
+    Map<String, String> further = new TreeMap<>(target.traits().rowSettings());
     all.forEach(it -> further.remove(it.key()));
     further.forEach(
         (key, value) -> all.add(new LastingSetting(key, value, LastingSetting.Effect.AT_ONCE, "")));
@@ -152,7 +158,7 @@ public record PipelineConfig(
               Instant.ofEpochSecond(Integer.toUnsignedLong(at.time().getTime())).toString();
           case StartFrom.After after -> after.position().data();
         };
-    List<LastingSetting> all = new ArrayList<>(target.lastingSettings());
+    List<LastingSetting> all = new ArrayList<>(target.traits().lastingSettings());
     all.add(
         LastingSetting.ofFirstStart(
                 "source.start",

@@ -1,5 +1,9 @@
 package dev.millrace.config;
 
+import static dev.millrace.targets.TargetTraits.Flag.APPLIES_UPDATES;
+import static dev.millrace.targets.TargetTraits.Flag.NEEDS_DOCUMENTS;
+import static dev.millrace.targets.TargetTraits.Flag.TAKES_ONE_COLLECTION;
+
 import dev.millrace.checkpoint.internal.PositionKeeper;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
@@ -53,14 +57,16 @@ final class PipelineReader {
             written.privateFields(),
             !written.views().isNone());
     Target target = new TargetReader(section.section("sink"), context).read();
-    SourceConfig source = target.needsDocuments() ? written.withDocuments() : written;
+    SourceConfig source = target.traits().has(NEEDS_DOCUMENTS) ? written.withDocuments() : written;
     if (!section.has("sink")) {
       section.fault("sink", "nothing", "a mapping with the key type: " + TargetTypes.expected());
     }
     CheckpointConfig checkpoint = checkpoint(source, target);
     LimitsConfig limits = limits(section.section("limits"));
     CopyPlan copy = new CopyReader(section).read();
-    if (target.appliesUpdates() && copy.isOn() && source.fullDocument() == FullDocument.DELTA) {
+    if (target.traits().has(APPLIES_UPDATES)
+        && copy.isOn()
+        && source.fullDocument() == FullDocument.DELTA) {
       section.fault(
           "source.full_document",
           "delta together with a snapshot",
@@ -78,7 +84,7 @@ final class PipelineReader {
           "a filter without the operation delete",
           "delete in this list (when a document no longer matches the filter, Millrace deletes it from the target)");
     }
-    if (target.takesOneCollection() && !source.followsOneCollection()) {
+    if (target.traits().has(TAKES_ONE_COLLECTION) && !source.followsOneCollection()) {
       section.fault(
           "sink.table",
           "one table for several collections",

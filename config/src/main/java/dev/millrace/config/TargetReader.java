@@ -1,11 +1,16 @@
 package dev.millrace.config;
 
+import static dev.millrace.targets.TargetTraits.Flag.CAN_BE_AUDITED;
+import static dev.millrace.targets.TargetTraits.Flag.MIRRORS_DOCUMENTS;
+import static dev.millrace.targets.TargetTraits.Flag.NEEDS_DOCUMENTS;
+
 import dev.millrace.internal.log.Warning;
 import dev.millrace.settings.InvalidSettingException;
 import dev.millrace.settings.Setting;
 import dev.millrace.sink.Sink;
 import dev.millrace.targets.Target;
 import dev.millrace.targets.TargetContext;
+import dev.millrace.targets.TargetTraits;
 import dev.millrace.targets.TargetType;
 import dev.millrace.targets.TargetTypes;
 import java.util.List;
@@ -39,13 +44,8 @@ final class TargetReader {
     }
 
     @Override
-    public boolean canBeAudited() {
-      return true;
-    }
-
-    @Override
-    public boolean needsDocuments() {
-      return false;
+    public TargetTraits traits() {
+      return TargetTraits.USUAL.without(NEEDS_DOCUMENTS).with(MIRRORS_DOCUMENTS, CAN_BE_AUDITED);
     }
   }
 

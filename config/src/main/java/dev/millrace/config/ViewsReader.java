@@ -1,5 +1,7 @@
 package dev.millrace.config;
 
+import static dev.millrace.targets.TargetTraits.Flag.KEEPS_DROPPED;
+
 import dev.millrace.model.NamePattern;
 import dev.millrace.source.Views;
 import java.util.ArrayList;
@@ -107,7 +109,7 @@ final class ViewsReader {
       section.fault(
           "snapshot", "never together with views", "initial, because views need snapshots");
     }
-    if (pipeline.target().keepsDropped()) {
+    if (pipeline.target().traits().has(KEEPS_DROPPED)) {
       section.fault("sink.on_drop", "keep together with views", "drop: the target equals the view");
     }
   }

@@ -68,8 +68,8 @@ public interface TableView extends AutoCloseable {
   boolean keepsDropped();
 
   /**
-   * The {@link dev.millrace.targets.Target#rowSettings} of the last start, as far as the target
-   * records them outside the checkpoint.
+   * The {@link dev.millrace.targets.TargetTraits#rowSettings} of the last start, as far as the
+   * target records them outside the checkpoint.
    */
   default Map<String, String> storedRowSettings() {
     return Map.of();

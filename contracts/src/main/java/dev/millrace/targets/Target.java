@@ -57,6 +57,11 @@ public interface Target extends TargetDefaults {
     return check(trial);
   }
 
+  /** Returns the target's constants. Must not contact a server. */
+  default TargetTraits traits() {
+    return TargetTraits.USUAL;
+  }
+
   /**
    * A place that only one pipeline may write to.
    *

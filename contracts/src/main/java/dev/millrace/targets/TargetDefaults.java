@@ -4,17 +4,12 @@ import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
-import dev.millrace.model.LastingSetting;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
-import dev.millrace.targets.Target.Exclusive;
-import dev.millrace.targets.Target.Obstacle;
-import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -25,29 +20,6 @@ public interface TargetDefaults {
   /** Returns a cheap test of whether the server responds, for health checks. */
   default Probe probe() {
     return () -> true;
-  }
-
-  /**
-   * For each setting of the target that refers to collections, the names and patterns in its value.
-   * {@code millrace check} reports those that match no collection.
-   */
-  default Map<String, Set<String>> namedCollections() {
-    return Map.of();
-  }
-
-  /** The settings whose change does not affect data that the target already has. */
-  default List<LastingSetting> lastingSettings() {
-    return List.of();
-  }
-
-  /**
-   * The settings that shape rows, beside those of {@link LastingSetting#ofDocuments}. The
-   * checkpoint records them, and commands such as {@code verify} refuse to work with other values.
-   *
-   * @return values by keys such as {@code sink.flatten}; never a secret
-   */
-  default Map<String, String> rowSettings() {
-    return Map.of();
   }
 
   /** Returns a warning if the first start of the pipeline would delete existing data. */
@@ -76,70 +48,6 @@ public interface TargetDefaults {
         : collections.stream()
             .filter(it -> !recorded.contains(it))
             .collect(Collectors.toMap(it -> it, Namespace::toString));
-  }
-
-  /**
-   * Whether the target holds the present documents, so that a snapshot replaces and deletes what it
-   * has. False for a log of events, to which a snapshot only adds.
-   */
-  default boolean mirrorsDocuments() {
-    return canBeAudited();
-  }
-
-  /** Whether the target needs the whole document of an update, not only the changed fields. */
-  default boolean needsDocuments() {
-    return true;
-  }
-
-  /** Whether the target records each state of some documents, and so prefers post-images. */
-  default boolean keepsHistory() {
-    return false;
-  }
-
-  /** Whether the target applies changed fields to documents that it must already have. */
-  default boolean appliesUpdates() {
-    return false;
-  }
-
-  /** Whether all documents go to one place, which limits the pipeline to one collection. */
-  default boolean takesOneCollection() {
-    return false;
-  }
-
-  /**
-   * Whether a user may have no more connections than the running pipeline needs. A start then reads
-   * what the verdict needs before the pipeline connects, and not meanwhile.
-   */
-  default boolean limitsConnections() {
-    return false;
-  }
-
-  /** Whether the process may exit when the pipeline ends, as in a shell pipe. */
-  default boolean endsWithItsReader() {
-    return false;
-  }
-
-  /** The place that no other pipeline may write to, if there is one. */
-  default Optional<Exclusive> exclusive() {
-    return Optional.empty();
-  }
-
-  /** The reason why several instances of Millrace cannot share the target; empty if they can. */
-  default Optional<Obstacle> againstSeveralInstances() {
-    return Optional.empty();
-  }
-
-  /**
-   * Whether fewer, larger batches are worth a short delay. If so, a pipeline reads a steady stream
-   * in rounds, unless {@code limits.gather} turns that off.
-   */
-  default boolean gathersChanges() {
-    return false;
-  }
-
-  /** The lag that is normal, because changes wait for {@link dev.millrace.sink.parts.Commits}. */
-  default Duration commitDelay() {
-    return Duration.ZERO;
   }
 
   /** See {@link TransactionalTarget}. */
@@ -171,14 +79,6 @@ public interface TargetDefaults {
   }
 
   /**
-   * Whether a pipeline may have {@code audit}. That requires {@link #tables} whose every call reads
-   * the current rows, at a cost that depends only on the number of requested keys.
-   */
-  default boolean canBeAudited() {
-    return false;
-  }
-
-  /**
    * Opens the cut-over of a pipeline, with which {@code millrace cutover} lets the target replace
    * the source; empty if this configuration does not allow one.
    */
@@ -201,19 +101,6 @@ public interface TargetDefaults {
   default Optional<TableUpgrade> upgrade(
       String pipeline, Map<Namespace, Map<String, ColumnType>> types) {
     return types.isEmpty() ? upgrade(pipeline) : Optional.empty();
-  }
-
-  /** Whether the rows of deleted documents stay, and so need their last state. */
-  default boolean softDeletes() {
-    return false;
-  }
-
-  /**
-   * Whether rows stay when their collection is dropped. The target's sink must give the same
-   * answer.
-   */
-  default boolean keepsDropped() {
-    return false;
   }
 
   /**

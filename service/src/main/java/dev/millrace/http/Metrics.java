@@ -83,7 +83,7 @@ final class Metrics implements AutoCloseable {
         pipeline,
         "commit.delay.seconds",
         "The lag that is normal, because the target collects changes for each commit",
-        s -> (double) s.config().target().commitDelay().toSeconds());
+        s -> (double) s.config().target().traits().commitDelay().toSeconds());
     gauge(
         registry,
         pipeline,

@@ -431,7 +431,13 @@ final class PipelineHealth {
   }
 
   private long intendedDelay() {
-    return pipeline.config().target().commitDelay().plus(pipeline.config().gather()).toSeconds();
+    return pipeline
+        .config()
+        .target()
+        .traits()
+        .commitDelay()
+        .plus(pipeline.config().gather())
+        .toSeconds();
   }
 
   private Optional<HealthInfo> laggingStream() {

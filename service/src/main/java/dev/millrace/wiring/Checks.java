@@ -1,5 +1,7 @@
 package dev.millrace.wiring;
 
+import static dev.millrace.targets.TargetTraits.Flag.MIRRORS_DOCUMENTS;
+
 import dev.millrace.api.PipelineInfo;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
@@ -252,7 +254,7 @@ public final class Checks {
             .check(preflight);
     List<Finding> findings = new ArrayList<>();
     if (!Wiring.hasViews(pipeline)) {
-      findings.addAll(scans.run(pipeline.target().namedCollections()));
+      findings.addAll(scans.run(pipeline.target().traits().namedCollections()));
     } else if (ofViews.stream().noneMatch(it -> it.level() == Level.FAULT)) {
       // Views and time series among the inputs are read, although they have no stream.
       scans.run(Map.of()).stream()
@@ -312,7 +314,7 @@ public final class Checks {
         found.level() == Level.WARNING
             && (found.code().equals(RestoredSource.CODE) || RestoredSource.isNotedIn(stored.get()))
             && reaction == HistoryLost.RESNAPSHOT_UNLESS_RESTORED
-            && pipeline.target().mirrorsDocuments();
+            && pipeline.target().traits().has(MIRRORS_DOCUMENTS);
     return needsConsent ? Finding.fault(RestoredSource.refusal()) : found;
   }
 
@@ -346,7 +348,7 @@ public final class Checks {
         // The check of the source has warned of the keys that the target lists as collections.
         new MappingCheck(wiring, pipeline)
             .run()
-            .filter(it -> it.level() == Level.FAULT || target.namedCollections().isEmpty())
+            .filter(it -> it.level() == Level.FAULT || target.traits().namedCollections().isEmpty())
             .ifPresent(findings::add);
       } catch (MillraceException e) {
         findings.add(Finding.fault(e.failure()));

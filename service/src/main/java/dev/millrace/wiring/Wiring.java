@@ -1,5 +1,8 @@
 package dev.millrace.wiring;
 
+import static dev.millrace.targets.TargetTraits.Flag.MIRRORS_DOCUMENTS;
+import static dev.millrace.targets.TargetTraits.Flag.SOFT_DELETES;
+
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.internal.MovedStore;
 import dev.millrace.checkpoint.internal.PositionKeeper;
@@ -58,6 +61,7 @@ import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
 import dev.millrace.table.internal.rules.ColumnSettings;
 import dev.millrace.targets.PositionFile;
+import dev.millrace.targets.TargetTraits;
 import dev.millrace.views.ViewOpener;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -109,7 +113,9 @@ public final class Wiring {
             limits.transactionBytes(),
             limits.saveEvery(),
             limits.stopWithin(),
-            pipeline.target().mirrorsDocuments() ? pipeline.copy() : pipeline.copy().forLog())
+            pipeline.target().traits().has(MIRRORS_DOCUMENTS)
+                ? pipeline.copy()
+                : pipeline.copy().forLog())
         .gathering(pipeline.gather())
         .storing(recordedSettings(pipeline))
         .holding(holds(pipeline));
@@ -160,7 +166,8 @@ public final class Wiring {
   MongoSourceOptions deliveryOptions(PipelineConfig pipeline) {
     boolean prefersImages =
         pipeline.source().fullDocument() == FullDocument.LOOKUP
-            && (pipeline.target().keepsHistory() || lastStates(pipeline) != LastStates.NONE)
+            && (pipeline.target().traits().keepsHistory()
+                || lastStates(pipeline) != LastStates.NONE)
             && pipeline.copy().isOn();
     return prefersImages
         ? sourceOptions(pipeline, FullDocument.POST_IMAGE_WHEN_AVAILABLE)
@@ -191,7 +198,7 @@ public final class Wiring {
 
   private static LastStates lastStates(PipelineConfig pipeline) {
     KeptRows kept = pipeline.keptRows();
-    if (kept.ofDeletedDocuments() || pipeline.target().softDeletes()) {
+    if (kept.ofDeletedDocuments() || pipeline.target().traits().has(SOFT_DELETES)) {
       return LastStates.OF_DELETED;
     }
     return kept.keepsOnDrop() || kept.ofReplacedCollections()
@@ -254,13 +261,10 @@ public final class Wiring {
 
   /** Creates the holds for one set of settings. It asks no server. */
   Holds holds(PipelineConfig pipeline) {
+    TargetTraits target = pipeline.target().traits();
     boolean keepsEachChange =
-        !pipeline.target().mirrorsDocuments() || lastStates(pipeline) != LastStates.NONE;
-    Predicate<Namespace> needsEveryChange =
-        name ->
-            keepsEachChange
-                || (pipeline.target() instanceof ColumnSettings it
-                    && it.tables().columns().rules().of(name).history());
+        !target.has(MIRRORS_DOCUMENTS) || lastStates(pipeline) != LastStates.NONE;
+    Predicate<Namespace> needsEveryChange = name -> keepsEachChange || target.keepsHistoryOf(name);
     return hasViews(pipeline)
         ? views(pipeline, false).holds(needsEveryChange)
         : collections(pipeline).holds(needsEveryChange);

@@ -1,5 +1,7 @@
 package dev.millrace.writer;
 
+import static dev.millrace.targets.TargetTraits.Flag.KEEPS_DROPPED;
+
 import dev.millrace.checkpoint.internal.PositionKeeper;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Namespace;
@@ -88,7 +90,7 @@ public class StorageView implements OwnedTables {
   /** Whether rows stay when their collection is dropped. */
   @Override
   public boolean keepsDropped() {
-    return target.keepsDropped();
+    return target.traits().has(KEEPS_DROPPED);
   }
 
   @Override

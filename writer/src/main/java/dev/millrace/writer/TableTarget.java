@@ -1,5 +1,7 @@
 package dev.millrace.writer;
 
+import static dev.millrace.targets.TargetTraits.Flag.SOFT_DELETES;
+
 import dev.millrace.checkpoint.internal.PositionKeeper;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.deadletters.MisfitPolicy;
@@ -15,6 +17,7 @@ import dev.millrace.table.RowKey;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableParcel;
 import dev.millrace.table.TableView;
+import dev.millrace.targets.TargetTraits;
 import dev.millrace.targets.Trial;
 import dev.millrace.writer.internal.StorageRecords;
 import dev.millrace.writer.records.RowRecords;
@@ -126,14 +129,13 @@ public interface TableTarget extends TargetWithTables, RemovableTarget {
     return new StorageCalls(storage, new Escalation());
   }
 
-  /** Returns why several instances of Millrace cannot share this target; empty if they can. */
   @Override
-  default Optional<Obstacle> againstSeveralInstances() {
-    return softDeletes()
-        ? Optional.empty()
-        : Optional.of(
-            new Obstacle(
-                "writes to %s without soft_deletes".formatted(type()),
-                "soft_deletes: true (this target cannot reject late writes of a former leader, which could restore deleted rows)"));
+  default TargetTraits traits() {
+    TargetTraits traits = TargetWithTables.super.traits();
+    Obstacle lateWrites =
+        new Obstacle(
+            "writes to %s without soft_deletes".formatted(type()),
+            "soft_deletes: true (this target cannot reject late writes of a former leader, which could restore deleted rows)");
+    return traits.has(SOFT_DELETES) ? traits : traits.withObstacle(Optional.of(lateWrites));
   }
 }

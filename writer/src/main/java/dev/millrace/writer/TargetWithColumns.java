@@ -1,5 +1,7 @@
 package dev.millrace.writer;
 
+import static dev.millrace.targets.TargetTraits.Flag.SHOWS_COLUMN_GAPS;
+
 import dev.millrace.model.Finding;
 import dev.millrace.sink.Sink;
 import dev.millrace.table.DeclaredTypes;
@@ -7,6 +9,7 @@ import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.internal.rules.ColumnSettings;
 import dev.millrace.targets.ColumnTarget;
 import dev.millrace.targets.Target;
+import dev.millrace.targets.TargetTraits;
 import dev.millrace.targets.Trial;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +23,11 @@ import java.util.Optional;
 public interface TargetWithColumns extends TargetWithTables, ColumnTarget, ColumnSettings {
   /** Returns a copy of this target whose table settings, {@link #tables()}, include these types. */
   Target with(DeclaredTypes types);
+
+  @Override
+  default TargetTraits traits() {
+    return TargetWithTables.super.traits().with(SHOWS_COLUMN_GAPS);
+  }
 
   @Override
   default Sink open(String pipeline, DeclaredTypes types) {

@@ -1,5 +1,7 @@
 package dev.millrace.cli.common;
 
+import static dev.millrace.targets.TargetTraits.Flag.CAN_BE_AUDITED;
+
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.internal.log.Remark;
 import dev.millrace.internal.log.TableRemarks;
@@ -26,7 +28,7 @@ public final class NameList {
   /** Never fails, because the list is only an addition to a command's result. */
   public static void print(
       PipelineConfig pipeline, PrintStream out, UnaryOperator<List<String>> shorten) {
-    if (!pipeline.target().canBeAudited()) {
+    if (!pipeline.target().traits().has(CAN_BE_AUDITED)) {
       return;
     }
     Found found =

@@ -136,7 +136,7 @@ public final class OwnerSettings {
   }
 
   private static Map<String, String> configured(PipelineConfig pipeline) {
-    Map<String, String> values = new TreeMap<>(pipeline.target().rowSettings());
+    Map<String, String> values = new TreeMap<>(pipeline.target().traits().rowSettings());
     pipeline.lastingSettings().stream()
         .filter(it -> it.effect() == LastingSetting.Effect.AFTER_SNAPSHOT)
         .forEach(it -> values.put(it.key(), it.value()));

@@ -27,7 +27,7 @@ final class SettingsSplit {
   SettingsSplit(Target target, String database, List<String> views) {
     this.database = database;
     this.views = views.stream().flatMap(it -> Stream.of(it, database + "." + it)).toList();
-    mappings.addAll(target.namedCollections().keySet());
+    mappings.addAll(target.traits().namedCollections().keySet());
     mappings.addAll(target.unusedMappings(Set.of()).keySet());
   }
 

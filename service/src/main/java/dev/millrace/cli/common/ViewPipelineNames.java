@@ -62,9 +62,9 @@ final class ViewPipelineNames {
   private boolean canUseName(String name) {
     Target first = target(defaultName);
     Target second = target(name);
-    return first.exclusive().isEmpty()
+    return first.traits().exclusive().isEmpty()
         ? first.equals(second)
-        : first.storesPosition() && !first.exclusive().equals(second.exclusive());
+        : first.storesPosition() && !first.traits().exclusive().equals(second.traits().exclusive());
   }
 
   private Target target(String name) {
@@ -99,6 +99,7 @@ final class ViewPipelineNames {
     if (ofNewPipeline().equals(defaultName)) {
       obstacle =
           target(defaultName)
+              .traits()
               .exclusive()
               .map(it -> "each needs a %s of its own. Copy the views".formatted(it.kind()))
               .orElse(

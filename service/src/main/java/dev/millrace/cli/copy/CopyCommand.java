@@ -1,5 +1,7 @@
 package dev.millrace.cli.copy;
 
+import static dev.millrace.targets.TargetTraits.Flag.ENDS_WITH_ITS_READER;
+
 import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
@@ -251,7 +253,7 @@ public final class CopyCommand implements Callable<Integer> {
   }
 
   private static boolean isPipe(MillraceConfig config) {
-    return config.pipelines().getFirst().target().endsWithItsReader();
+    return config.pipelines().getFirst().target().traits().has(ENDS_WITH_ITS_READER);
   }
 
   /** Takes a free port, so that a copy neither needs nor blocks that of {@code millrace run}. */

@@ -1,5 +1,7 @@
 package dev.millrace.cli.copy;
 
+import static dev.millrace.targets.TargetTraits.Flag.SHOWS_COLUMN_GAPS;
+
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
@@ -18,7 +20,6 @@ import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.TableView;
-import dev.millrace.targets.ColumnTarget;
 import dev.millrace.wiring.Wiring;
 import java.util.HashMap;
 import java.util.Map;
@@ -89,7 +90,7 @@ final class CopySteps {
 
   /** Finds the values that the target's typed columns lack, although their rows were copied. */
   private ColumnGaps columnGaps(CopyView progress) {
-    if (!(config.target() instanceof ColumnTarget)) {
+    if (!config.target().traits().has(SHOWS_COLUMN_GAPS)) {
       return new ColumnGaps(pipeline.missingValues(), Map.of());
     }
     Set<Namespace> complete =

@@ -1,5 +1,7 @@
 package dev.millrace.cli.copy;
 
+import static dev.millrace.targets.TargetTraits.Flag.ENDS_WITH_ITS_READER;
+
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
 import dev.millrace.checkpoint.internal.stop.StoredStops;
@@ -69,7 +71,7 @@ public final class TemporaryInstance implements LocalPipeline {
       MillraceConfig config, boolean hasAddresses, Console console) {
     PipelineConfig pipeline = config.pipelines().getFirst();
     // Such a target writes to standard output, as in a shell pipe.
-    if (pipeline.target().endsWithItsReader()) {
+    if (pipeline.target().traits().has(ENDS_WITH_ITS_READER)) {
       throw notStarted("it writes to another program. Start it with `millrace run`", pipeline);
     }
     if (!pipeline.copy().isOn()) {

@@ -1,5 +1,8 @@
 package dev.millrace.cli.run;
 
+import static dev.millrace.targets.TargetTraits.Flag.ENDS_WITH_ITS_READER;
+import static dev.millrace.targets.TargetTraits.Flag.LIMITS_CONNECTIONS;
+
 import dev.millrace.cli.verify.SupervisedAudit;
 import dev.millrace.config.LoginFiles.Server;
 import dev.millrace.config.PipelineConfig;
@@ -100,7 +103,7 @@ final class WiredPipeline implements LoginRotation.Rotated {
 
   private void readBeforeStart(RecordWatch watch) {
     CompletableFuture<Void> shown = watch.readForStart();
-    if (config.target().limitsConnections()) {
+    if (config.target().traits().has(LIMITS_CONNECTIONS)) {
       shown
           .copy()
           .completeOnTimeout(null, READING_BEFORE_START.toMillis(), TimeUnit.MILLISECONDS)
@@ -129,7 +132,7 @@ final class WiredPipeline implements LoginRotation.Rotated {
    * state.
    */
   static boolean canEnd(PipelineConfig pipeline) {
-    return pipeline.target().endsWithItsReader()
+    return pipeline.target().traits().has(ENDS_WITH_ITS_READER)
         || pipeline.copy().snapshot() == CopyPlan.Snapshot.ONLY;
   }
 

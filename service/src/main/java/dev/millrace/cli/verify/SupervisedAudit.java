@@ -61,7 +61,7 @@ public final class SupervisedAudit implements AuditedPipeline {
     return new AuditSettings(
         audit.rate(),
         audit.interval(),
-        audit.maxLag().plus(pipeline.target().commitDelay()),
+        audit.maxLag().plus(pipeline.target().traits().commitDelay()),
         audit.repair(),
         audit.maxDeletes(),
         name -> pipeline.source().subset().of(name).isFiltering());

@@ -1,20 +1,21 @@
 package dev.millrace.sql;
 
 import dev.millrace.removal.internal.RemovableTarget;
+import dev.millrace.table.ColumnRules;
+import dev.millrace.targets.TargetTraits;
 import dev.millrace.targets.TransactionalTarget;
 import dev.millrace.writer.TargetWithColumns;
 import java.util.Map;
-import java.util.Set;
 
 /** A SQL database as a target. */
 public interface SqlTarget extends TargetWithColumns, TransactionalTarget, RemovableTarget {
   @Override
-  default Map<String, Set<String>> namedCollections() {
-    return Map.of("sink.collections", tables().columns().rules().named().keySet());
-  }
-
-  @Override
-  default boolean keepsHistory() {
-    return tables().columns().rules().hasHistory();
+  default TargetTraits traits() {
+    ColumnRules rules = tables().columns().rules();
+    TargetTraits traits =
+        TargetWithColumns.super
+            .traits()
+            .withNamedCollections(Map.of("sink.collections", rules.named().keySet()));
+    return rules.hasHistory() ? traits.withHistories(it -> rules.of(it).history()) : traits;
   }
 }

@@ -16,6 +16,7 @@ import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableParcel;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
+import dev.millrace.targets.TargetTraits;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.crate.client.CratePing;
 import dev.millrace.targets.crate.client.CrateSettings;
@@ -150,9 +151,12 @@ public record CrateTarget(
   }
 
   @Override
-  public List<LastingSetting> lastingSettings() {
-    return tables.lastingSettings(
-        LastingSetting.ofFirstStart("sink.object", objects, NEW_TABLES_ONLY));
+  public TargetTraits traits() {
+    return TableTarget.super
+        .traits()
+        .withLastingSettings(
+            tables.lastingSettings(
+                LastingSetting.ofFirstStart("sink.object", objects, NEW_TABLES_ONLY)));
   }
 
   @Override

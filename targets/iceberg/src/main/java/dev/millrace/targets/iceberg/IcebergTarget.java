@@ -17,6 +17,7 @@ import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
 import dev.millrace.table.internal.rules.ColumnSettings;
 import dev.millrace.table.internal.rules.RowSettings;
+import dev.millrace.targets.TargetTraits;
 import dev.millrace.targets.TransactionalTarget;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.iceberg.catalog.CatalogProbe;
@@ -26,7 +27,6 @@ import dev.millrace.targets.iceberg.settings.CatalogSettings;
 import dev.millrace.targets.iceberg.settings.IcebergSettings;
 import dev.millrace.targets.iceberg.settings.LakeOptions;
 import dev.millrace.writer.TargetWithColumns;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,8 +58,7 @@ record IcebergTarget(CatalogSettings catalog, LakeOptions lake, TableOptions tab
     return new IcebergTarget(catalog, lake, tables.with(types));
   }
 
-  @Override
-  public Map<String, String> rowSettings() {
+  private Map<String, String> rowSettings() {
     Map<String, String> layouts = new TreeMap<>();
     lake.layouts()
         .forEach((name, it) ->
@@ -71,8 +70,7 @@ record IcebergTarget(CatalogSettings catalog, LakeOptions lake, TableOptions tab
     return RowSettings.of(tables, Map.of("sink.layout", layouts.toString()));
   }
 
-  @Override
-  public List<LastingSetting> lastingSettings() {
+  private List<LastingSetting> lastingSettings() {
     return tables.lastingSettings(
         LastingSetting.ofFirstStart(
             "sink.format_version",
@@ -107,17 +105,17 @@ record IcebergTarget(CatalogSettings catalog, LakeOptions lake, TableOptions tab
   }
 
   @Override
-  public Duration commitDelay() {
-    return lake.commitInterval();
+  public TargetTraits traits() {
+    return TargetWithColumns.super
+        .traits()
+        .withCommitDelay(lake.commitInterval())
+        .withObstacle(catalog.catalogFile().map(_ -> Obstacle.LOCAL_FILE))
+        .withNamedCollections(namedCollections())
+        .withLastingSettings(lastingSettings())
+        .withRowSettings(rowSettings());
   }
 
-  @Override
-  public Optional<Obstacle> againstSeveralInstances() {
-    return catalog.catalogFile().map(file -> Obstacle.LOCAL_FILE);
-  }
-
-  @Override
-  public Map<String, Set<String>> namedCollections() {
+  private Map<String, Set<String>> namedCollections() {
     return Map.of(
         "sink.collections",
         tables.columns().rules().named().keySet(),

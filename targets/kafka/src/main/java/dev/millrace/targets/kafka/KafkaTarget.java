@@ -1,5 +1,8 @@
 package dev.millrace.targets.kafka;
 
+import static dev.millrace.targets.TargetTraits.Flag.MIRRORS_DOCUMENTS;
+import static dev.millrace.targets.TargetTraits.Flag.NEEDS_DOCUMENTS;
+
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.deadletters.MisfitPolicy;
@@ -14,6 +17,7 @@ import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
 import dev.millrace.table.TableView;
+import dev.millrace.targets.TargetTraits;
 import dev.millrace.targets.TransactionalTarget;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.kafka.client.KafkaProbe;
@@ -73,17 +77,17 @@ record KafkaTarget(
   }
 
   @Override
-  public boolean mirrorsDocuments() {
-    return value == ValueForm.DOCUMENT;
+  public TargetTraits traits() {
+    String place = String.join(",", servers.stream().sorted().toList()) + "/" + stateTopic;
+    return TargetTraits.USUAL
+        .without(NEEDS_DOCUMENTS)
+        .withIf(value == ValueForm.DOCUMENT, MIRRORS_DOCUMENTS, NEEDS_DOCUMENTS)
+        .withExclusive(new Exclusive(KafkaType.STATE_TOPIC.key(), "topic", place))
+        .withLastingSettings(lastingSettings())
+        .withRowSettings(Map.of("sink.tombstones", String.valueOf(tombstones)));
   }
 
-  @Override
-  public Map<String, String> rowSettings() {
-    return Map.of("sink.tombstones", String.valueOf(tombstones));
-  }
-
-  @Override
-  public List<LastingSetting> lastingSettings() {
+  private List<LastingSetting> lastingSettings() {
     return List.of(
         LastingSetting.ofDocuments("sink.topic", topics.template()),
         LastingSetting.ofDocuments("sink.value", value),
@@ -111,20 +115,6 @@ record KafkaTarget(
     return value == ValueForm.DOCUMENT
         ? Optional.of(new KafkaTableView(this, pipeline))
         : Optional.empty();
-  }
-
-  @Override
-  public boolean needsDocuments() {
-    return value == ValueForm.DOCUMENT;
-  }
-
-  @Override
-  public Optional<Exclusive> exclusive() {
-    return Optional.of(
-        new Exclusive(
-            KafkaType.STATE_TOPIC.key(),
-            "topic",
-            String.join(",", servers.stream().sorted().toList()) + "/" + stateTopic));
   }
 
   @Override

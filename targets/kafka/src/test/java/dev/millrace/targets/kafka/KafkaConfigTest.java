@@ -1,5 +1,6 @@
 package dev.millrace.targets.kafka;
 
+import static dev.millrace.targets.TargetTraits.Flag.NEEDS_DOCUMENTS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.config.ConfigProblem;
@@ -48,8 +49,8 @@ class KafkaConfigTest {
     assertThat(target.servers()).containsExactly("127.0.0.1:9092");
     assertThat(target.stateTopic()).isEqualTo("millrace.orders");
     assertThat(target.value()).isEqualTo(ValueForm.EVENT);
-    assertThat(target.needsDocuments()).isFalse();
-    assertThat(target(", value: document").needsDocuments()).isTrue();
+    assertThat(target.traits().has(NEEDS_DOCUMENTS)).isFalse();
+    assertThat(target(", value: document").traits().has(NEEDS_DOCUMENTS)).isTrue();
   }
 
   @Test

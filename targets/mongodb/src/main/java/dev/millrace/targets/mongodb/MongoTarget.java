@@ -1,5 +1,11 @@
 package dev.millrace.targets.mongodb;
 
+import static dev.millrace.targets.TargetTraits.Flag.APPLIES_UPDATES;
+import static dev.millrace.targets.TargetTraits.Flag.CAN_BE_AUDITED;
+import static dev.millrace.targets.TargetTraits.Flag.GATHERS_CHANGES;
+import static dev.millrace.targets.TargetTraits.Flag.MIRRORS_DOCUMENTS;
+import static dev.millrace.targets.TargetTraits.Flag.NEEDS_DOCUMENTS;
+
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.mongo.MongoCheckpointStore;
 import dev.millrace.deadletters.DeadLetterStore;
@@ -17,6 +23,7 @@ import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableView;
 import dev.millrace.targets.Cutover;
+import dev.millrace.targets.TargetTraits;
 import dev.millrace.targets.TransactionalTarget;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.mongodb.client.MongoSettings;
@@ -136,8 +143,7 @@ public record MongoTarget(
     return MongoTargetCheck.run(this, trial);
   }
 
-  @Override
-  public List<LastingSetting> lastingSettings() {
+  private List<LastingSetting> lastingSettings() {
     return List.of(
         LastingSetting.ofDocuments("sink.namespaces", new TreeMap<>(namespaces)),
         LastingSetting.ofFirstStart(
@@ -170,8 +176,12 @@ public record MongoTarget(
   }
 
   @Override
-  public boolean canBeAudited() {
-    return true;
+  public TargetTraits traits() {
+    return TargetTraits.USUAL
+        .without(NEEDS_DOCUMENTS)
+        .with(MIRRORS_DOCUMENTS, APPLIES_UPDATES, CAN_BE_AUDITED, GATHERS_CHANGES)
+        .withNamedCollections(namedCollections())
+        .withLastingSettings(lastingSettings());
   }
 
   @Override
@@ -184,21 +194,10 @@ public record MongoTarget(
     return Optional.of(new MongoCutover(settings(), pipeline, followed));
   }
 
-  @Override
-  public boolean needsDocuments() {
-    return false;
-  }
-
-  @Override
-  public boolean appliesUpdates() {
-    return true;
-  }
-
   /**
    * Returns the keys of {@code sink.namespaces} as patterns: a database becomes {@code database.*}.
    */
-  @Override
-  public Map<String, Set<String>> namedCollections() {
+  private Map<String, Set<String>> namedCollections() {
     return Map.of(
         "sink.namespaces",
         new TargetNames(namespaces)
@@ -214,11 +213,6 @@ public record MongoTarget(
     Set<String> unused = new TreeSet<>(namespaces.keySet());
     unused.removeIf(key -> used.contains(TargetNames.plain(key)));
     return unused.isEmpty() ? Map.of() : Map.of("sink.namespaces", unused);
-  }
-
-  @Override
-  public boolean gathersChanges() {
-    return true;
   }
 
   @Override

@@ -1,5 +1,7 @@
 package dev.millrace.targets.nats;
 
+import static dev.millrace.targets.TargetTraits.Flag.NEEDS_DOCUMENTS;
+
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.json.JsonMode;
@@ -12,6 +14,7 @@ import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
 import dev.millrace.targets.Target;
+import dev.millrace.targets.TargetTraits;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.nats.connection.NatsProbe;
 import dev.millrace.targets.nats.connection.NatsSession;
@@ -107,8 +110,14 @@ public record NatsTarget(
   }
 
   @Override
-  public List<LastingSetting> lastingSettings() {
-    return List.of(LastingSetting.ofDocuments("sink.json", json));
+  public TargetTraits traits() {
+    String place =
+        servers.stream().map(Secret::reveal).collect(Collectors.toCollection(TreeSet::new))
+            + stream;
+    return TargetTraits.USUAL
+        .without(NEEDS_DOCUMENTS)
+        .withExclusive(new Exclusive(NatsType.STREAM.key(), "stream", place))
+        .withLastingSettings(List.of(LastingSetting.ofDocuments("sink.json", json)));
   }
 
   @Override
@@ -119,19 +128,6 @@ public record NatsTarget(
   @Override
   public Optional<DeadLetterStore> deadLetters(String pipeline) {
     return Optional.of(JetStreamSink.letters(this, pipeline));
-  }
-
-  @Override
-  public boolean needsDocuments() {
-    return false;
-  }
-
-  @Override
-  public Optional<Exclusive> exclusive() {
-    String place =
-        servers.stream().map(Secret::reveal).collect(Collectors.toCollection(TreeSet::new))
-            + stream;
-    return Optional.of(new Exclusive(NatsType.STREAM.key(), "stream", place));
   }
 
   @Override

@@ -1,5 +1,7 @@
 package dev.millrace.targets.opensearch;
 
+import static dev.millrace.targets.TargetTraits.Flag.SHOWS_COLUMN_GAPS;
+
 import dev.millrace.checkpoint.internal.AdoptingStore;
 import dev.millrace.checkpoint.internal.PositionKeeper;
 import dev.millrace.internal.log.Warning;
@@ -21,6 +23,7 @@ import dev.millrace.table.TableView;
 import dev.millrace.table.internal.rules.RowSettings;
 import dev.millrace.targets.ColumnTarget;
 import dev.millrace.targets.RebuildableTarget;
+import dev.millrace.targets.TargetTraits;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.opensearch.client.Cluster;
 import dev.millrace.targets.opensearch.client.Login;
@@ -188,20 +191,19 @@ public record SearchTarget(
     }
   }
 
+  /** Several instances meet no obstacle, because the writers' aliases fence a former leader. */
   @Override
-  public Map<String, String> rowSettings() {
-    return RowSettings.of(tables, Map.of("sink.indexes", new TreeMap<>(names.chosen()).toString()));
-  }
-
-  @Override
-  public List<LastingSetting> lastingSettings() {
-    return List.of(LastingSetting.ofDocuments("sink.monstache", ids.equals(DocumentIds.MONSTACHE)));
-  }
-
-  /** The writers' aliases fence a former leader. */
-  @Override
-  public Optional<Obstacle> againstSeveralInstances() {
-    return Optional.empty();
+  public TargetTraits traits() {
+    return TableTarget.super
+        .traits()
+        .with(SHOWS_COLUMN_GAPS)
+        .withObstacle(Optional.empty())
+        .withLastingSettings(
+            List.of(
+                LastingSetting.ofDocuments("sink.monstache", ids.equals(DocumentIds.MONSTACHE))))
+        .withRowSettings(
+            RowSettings.of(
+                tables, Map.of("sink.indexes", new TreeMap<>(names.chosen()).toString())));
   }
 
   @Override

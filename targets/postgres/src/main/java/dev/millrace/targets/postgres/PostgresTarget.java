@@ -1,5 +1,7 @@
 package dev.millrace.targets.postgres;
 
+import static dev.millrace.targets.TargetTraits.Flag.LIMITS_CONNECTIONS;
+
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.model.Finding;
@@ -21,6 +23,7 @@ import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
+import dev.millrace.targets.TargetTraits;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.postgres.connection.PostgresUrl;
 import dev.millrace.targets.postgres.dialect.PostgresDialect;
@@ -103,8 +106,8 @@ public record PostgresTarget(
   }
 
   @Override
-  public boolean limitsConnections() {
-    return true;
+  public TargetTraits traits() {
+    return SqlTarget.super.traits().with(LIMITS_CONNECTIONS);
   }
 
   @Override

@@ -20,6 +20,7 @@ import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
+import dev.millrace.targets.TargetTraits;
 import dev.millrace.targets.Trial;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -113,8 +114,8 @@ public record SqliteTarget(Path file, TableOptions tables) implements SqlTarget 
   }
 
   @Override
-  public Optional<Obstacle> againstSeveralInstances() {
-    return Optional.of(Obstacle.LOCAL_FILE);
+  public TargetTraits traits() {
+    return SqlTarget.super.traits().withObstacle(Optional.of(Obstacle.LOCAL_FILE));
   }
 
   @Override

@@ -1,11 +1,15 @@
 package dev.millrace.targets.stdout;
 
+import static dev.millrace.targets.TargetTraits.Flag.ENDS_WITH_ITS_READER;
+import static dev.millrace.targets.TargetTraits.Flag.NEEDS_DOCUMENTS;
+
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Finding;
 import dev.millrace.removal.internal.RemovableTarget;
 import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.sink.Sink;
 import dev.millrace.targets.Target;
+import dev.millrace.targets.TargetTraits;
 import dev.millrace.targets.Trial;
 import java.util.List;
 import java.util.Optional;
@@ -28,13 +32,8 @@ public record StdoutTarget(JsonMode json) implements Target, RemovableTarget {
   }
 
   @Override
-  public boolean needsDocuments() {
-    return false;
-  }
-
-  @Override
-  public boolean endsWithItsReader() {
-    return true;
+  public TargetTraits traits() {
+    return TargetTraits.USUAL.without(NEEDS_DOCUMENTS).with(ENDS_WITH_ITS_READER);
   }
 
   @Override
