@@ -109,6 +109,7 @@ class ArchitectureTest {
               "dev.millrace.source.internal.views",
               "dev.millrace.json",
               "dev.millrace.table",
+              "dev.millrace.targets",
               "java..",
               "org.bson..",
               "org.jspecify..",

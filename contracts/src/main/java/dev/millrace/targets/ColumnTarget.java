@@ -1,7 +1,6 @@
 package dev.millrace.targets;
 
 import dev.millrace.model.Namespace;
-import dev.millrace.sink.Sink;
 import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.TableUpgrade;
 import java.util.List;
@@ -9,8 +8,6 @@ import java.util.Optional;
 
 /** A target that stores fields in typed columns. */
 public interface ColumnTarget extends Target {
-  @Override
-  Sink open(String pipeline, DeclaredTypes types);
 
   /** Opens the migration that adds columns to tables of whole documents; empty if there is none. */
   @Override

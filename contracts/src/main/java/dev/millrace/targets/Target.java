@@ -1,5 +1,6 @@
 package dev.millrace.targets;
 
+import dev.millrace.internal.Internal;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
@@ -30,12 +31,12 @@ public interface Target extends TargetDefaults {
   Sink open(String pipeline);
 
   /**
-   * As {@link #open(String)}, with the types of fields that the source knows.
-   *
-   * @param types an override that uses them must close them when its sink is closed
+   * As {@link #open(String)}, with all that a running pipeline offers to its sink. Millrace calls
+   * this method, and the built-in targets override it.
    */
-  default Sink open(String pipeline, DeclaredTypes types) {
-    return open(pipeline);
+  @Internal
+  default Sink open(SinkContext context) {
+    return open(context.pipeline());
   }
 
   /**

@@ -12,8 +12,6 @@ import dev.millrace.owner.Origin;
 import dev.millrace.owner.OwningSink;
 import dev.millrace.owner.SeizingSink;
 import dev.millrace.sink.Sink;
-import dev.millrace.sink.internal.RecoveringSink;
-import dev.millrace.sink.internal.sweep.SweepingSink;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
@@ -65,13 +63,7 @@ public final class Forwarding<T> {
           CopySource.class, List.of(Leeway.InSource.class),
           Batch.class, List.of(ViewProgress.InBatch.class),
           CheckpointStore.class, List.of(AuditStore.class, AdoptingStore.class),
-          Sink.class,
-              List.of(
-                  ExclusiveSink.class,
-                  OwningSink.class,
-                  RecoveringSink.class,
-                  SeizingSink.class,
-                  SweepingSink.class));
+          Sink.class, List.of(ExclusiveSink.class, OwningSink.class, SeizingSink.class));
 
   private final Class<T> type;
   private final Function<T, ? extends T> wrap;

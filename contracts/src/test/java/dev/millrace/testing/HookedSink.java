@@ -12,8 +12,6 @@ import dev.millrace.sink.Sink;
 import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
-import dev.millrace.sink.internal.sweep.SweepCheck;
-import dev.millrace.sink.internal.sweep.SweepingSink;
 import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.sink.parts.TableConstraints;
 import dev.millrace.testing.Hooks.Point;
@@ -24,7 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** A sink with {@link Hooks} in it. */
-record HookedSink(Hooks hooks, Sink inner) implements Sink, SweepingSink, OwningSink {
+record HookedSink(Hooks hooks, Sink inner) implements Sink, OwningSink {
   @Override
   public Optional<Checkpoint> fence(Term term, Optional<Checkpoint> stored) {
     hooks.aliveOrThrow();
@@ -72,13 +70,6 @@ record HookedSink(Hooks hooks, Sink inner) implements Sink, SweepingSink, Owning
   @Override
   public boolean keepsDropped() {
     return inner.keepsDropped();
-  }
-
-  @Override
-  public void checkSweepsWith(SweepCheck check) {
-    if (inner instanceof SweepingSink sweeping) {
-      sweeping.checkSweepsWith(check);
-    }
   }
 
   @Override

@@ -3,10 +3,10 @@ package dev.millrace.testing;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
-import dev.millrace.sink.Sink;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Chunk;
 import dev.millrace.source.SourceOpener;
+import dev.millrace.targets.SinkOpener;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -206,11 +206,13 @@ public final class Hooks {
     return new HookedOpener(this, inner);
   }
 
-  public Supplier<Sink> sink(Supplier<Sink> inner) {
-    return () -> {
-      aliveOrThrow();
-      return new HookedSink(this, inner.get());
-    };
+  public SinkOpener sink(SinkOpener inner) {
+    return SinkOpener.of(
+        inner.target(),
+        context -> {
+          aliveOrThrow();
+          return new HookedSink(this, inner.open(context));
+        });
   }
 
   public Supplier<CheckpointStore> store(Supplier<CheckpointStore> inner) {

@@ -4,18 +4,18 @@ import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.internal.memory.MemoryShare;
 import dev.millrace.model.LastingSetting;
 import dev.millrace.model.Operation;
-import dev.millrace.sink.Sink;
 import dev.millrace.source.CopyPlan;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
 import dev.millrace.source.internal.holds.Holds;
+import dev.millrace.targets.SinkOpener;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * The parts and limits of a pipeline. Each start calls the suppliers for new connections.
+ * The parts and limits of a pipeline. Each start opens new connections.
  *
  * @param name unique in this process and in the checkpoint store
  * @param operations the operations that the target receives
@@ -32,7 +32,7 @@ import java.util.function.Supplier;
 public record PipelinePlan(
     String name,
     SourceOpener source,
-    Supplier<Sink> sink,
+    SinkOpener sink,
     Supplier<CheckpointStore> store,
     StartFrom startFrom,
     Set<Operation> operations,
@@ -52,7 +52,7 @@ public record PipelinePlan(
   public PipelinePlan(
       String name,
       SourceOpener source,
-      Supplier<Sink> sink,
+      SinkOpener sink,
       Supplier<CheckpointStore> store,
       StartFrom startFrom,
       Set<Operation> operations,
@@ -145,12 +145,11 @@ public record PipelinePlan(
   }
 
   /** Returns a copy that opens its sink and its checkpoint store with these. */
-  public PipelinePlan opening(Supplier<Sink> otherSink, Supplier<CheckpointStore> otherStore) {
+  public PipelinePlan opening(SinkOpener otherSink, Supplier<CheckpointStore> otherStore) {
     return with(otherSink, otherStore, memory);
   }
 
-  private PipelinePlan with(
-      Supplier<Sink> sink, Supplier<CheckpointStore> store, MemoryShare share) {
+  private PipelinePlan with(SinkOpener sink, Supplier<CheckpointStore> store, MemoryShare share) {
     return new PipelinePlan(
         name,
         source,

@@ -14,6 +14,8 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Term;
 import dev.millrace.source.CopyPlan;
 import dev.millrace.source.StartFrom;
+import dev.millrace.targets.SinkOpener;
+import dev.millrace.targets.TargetTraits;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -56,10 +58,12 @@ final class Running {
         new PipelinePlan(
                 "simulated",
                 world.sourceOf(instance),
-                () ->
-                    world.kind == SinkKind.BUFFERED_TABLE_WITH_STATE
-                        ? new SimSink.Buffering(world, instance)
-                        : new SimSink(world, instance),
+                SinkOpener.of(
+                    TargetTraits.USUAL,
+                    context ->
+                        world.kind == SinkKind.BUFFERED_TABLE_WITH_STATE
+                            ? new SimSink.Buffering(world, instance, context)
+                            : new SimSink(world, instance, context)),
                 () -> world.store.open(instance),
                 new StartFrom.Now(),
                 world.operations,

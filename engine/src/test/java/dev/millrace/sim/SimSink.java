@@ -22,7 +22,6 @@ import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.internal.sweep.SweepCheck;
-import dev.millrace.sink.internal.sweep.SweepingSink;
 import dev.millrace.sink.internal.sweep.Verdict;
 import dev.millrace.sink.parts.CollectionListing;
 import dev.millrace.sink.parts.Commits;
@@ -30,6 +29,7 @@ import dev.millrace.sink.parts.Rejections;
 import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.sink.parts.Suspending;
 import dev.millrace.sink.parts.TableConstraints;
+import dev.millrace.targets.SinkContext;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -45,7 +45,7 @@ import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /** One connection to the simulated sink, with everything that can go wrong with one. */
-class SimSink implements Sink, SweepingSink, TableConstraints, Rejections, Suspending {
+class SimSink implements Sink, TableConstraints, Rejections, Suspending {
   static final long ITEM_BYTES = 20;
 
   /** A log's unit holds so many, be it full before that. */
@@ -61,12 +61,13 @@ class SimSink implements Sink, SweepingSink, TableConstraints, Rejections, Suspe
 
   private long expected;
   private boolean closed;
-  private SweepCheck sweepCheck = SweepCheck.NONE;
+  private final SweepCheck sweepCheck;
   private @Nullable Checkpoint stored;
   private @Nullable Checkpoint committed;
   private final Set<Namespace> resumed = new HashSet<>();
 
-  SimSink(World world, Instance instance) {
+  SimSink(World world, Instance instance, SinkContext context) {
+    this.sweepCheck = context.sweeps();
     world.chaos.logIn(Chaos.Server.SINK);
     this.world = world;
     this.server = world.sink;
@@ -194,11 +195,6 @@ class SimSink implements Sink, SweepingSink, TableConstraints, Rejections, Suspe
   }
 
   @Override
-  public void checkSweepsWith(SweepCheck check) {
-    sweepCheck = check;
-  }
-
-  @Override
   public Parcel newParcel() {
     return new SimParcel();
   }
@@ -256,8 +252,8 @@ class SimSink implements Sink, SweepingSink, TableConstraints, Rejections, Suspe
     private final int full;
     private @Nullable Checkpoint last;
 
-    Buffering(World world, Instance instance) {
-      super(world, instance);
+    Buffering(World world, Instance instance, SinkContext context) {
+      super(world, instance, context);
       this.full = 3 * world.parcelItems;
     }
 

@@ -27,6 +27,8 @@ import dev.millrace.source.mongo.connection.ConnectionStrings;
 import dev.millrace.source.mongo.connection.MongoFailures;
 import dev.millrace.source.mongo.options.MongoSourceOptions;
 import dev.millrace.source.mongo.options.Scope;
+import dev.millrace.targets.SinkOpener;
+import dev.millrace.targets.TargetTraits;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -311,7 +313,7 @@ public final class Replication implements AutoCloseable {
       return new PipelinePlan(
           name,
           new ScanLimiter(scanLimit).ofSnapshots(new MongoSourceOpener(options.with(secondaries))),
-          () -> new HandlerSink(handler, this::follows),
+          SinkOpener.of(TargetTraits.USUAL, _ -> new HandlerSink(handler, this::follows)),
           () -> store(handler, positions),
           new StartFrom.Now(),
           EnumSet.allOf(Operation.class),

@@ -10,16 +10,16 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.Generation;
 import dev.millrace.model.Reason;
 import dev.millrace.sink.Sink;
-import dev.millrace.sink.internal.sweep.SweepingSink;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** A sink with tables asks the source before a sweep deletes rows: part of its contract. */
 public abstract class SecondOpinionContractTest extends SweepContractTest {
   private Sink startedWith(SourceIds documents) {
+    sweeps = documents.secondOpinion();
     Sink sink = open();
     assumeTrue(sink.traits().has(SWEEPS), "the sink declines a second opinion on its sweeps");
-    ((SweepingSink) sink).checkSweepsWith(documents.secondOpinion());
+
     sink.fence(FIRST, Optional.empty());
     return sink;
   }

@@ -16,6 +16,8 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.batch.Parcel;
+import dev.millrace.sink.internal.sweep.SweepCheck;
+import dev.millrace.targets.SinkContext;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -82,8 +84,18 @@ public abstract class SinkFixture {
   protected final Changes source = new Changes();
   private final List<Sink> opened = new ArrayList<>();
 
-  /** Opens the sink on this test's place; the same place each time within a test. */
+  /** What the sinks that are opened next ask before a sweep. */
+  SweepCheck sweeps = SweepCheck.NONE;
+
+  /**
+   * Opens the sink on this test's place; the same place each time within a test. A sink that sweeps
+   * must get the {@link #context}.
+   */
   protected abstract Sink openSink();
+
+  protected final SinkContext context(String pipeline) {
+    return SinkContext.of(pipeline).withSweeps(sweeps);
+  }
 
   protected abstract Kind kind();
 
@@ -207,7 +219,10 @@ public abstract class SinkFixture {
 
   /** An open sink that is closed after the test. */
   protected final Sink open() {
-    Sink sink = openSink();
+    return closedAfterTest(openSink());
+  }
+
+  protected final Sink closedAfterTest(Sink sink) {
     opened.add(sink);
     return sink;
   }

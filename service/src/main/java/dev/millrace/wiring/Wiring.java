@@ -36,7 +36,6 @@ import dev.millrace.model.Operation;
 import dev.millrace.model.Probe;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
-import dev.millrace.sink.internal.CheckedOpener;
 import dev.millrace.sink.internal.KeptRows;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.FullDocument;
@@ -61,6 +60,8 @@ import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
 import dev.millrace.table.internal.rules.ColumnSettings;
 import dev.millrace.targets.PositionFile;
+import dev.millrace.targets.SinkContext;
+import dev.millrace.targets.SinkOpener;
 import dev.millrace.targets.TargetTraits;
 import dev.millrace.views.ViewOpener;
 import java.nio.file.Files;
@@ -104,8 +105,8 @@ public final class Wiring {
             pipeline.name(),
             limiter.ofSnapshots(
                 new WarningOpener(source(pipeline), edits -> checkFields(pipeline, edits))),
-            new CheckedOpener(
-                new MappingCheck(this, pipeline)::requireHarmless, () -> sink(pipeline)),
+            SinkOpener.of(pipeline.target().traits(), context -> sink(pipeline, context))
+                .checking(new MappingCheck(this, pipeline)::requireHarmless),
             () -> store(pipeline),
             pipeline.source().start(),
             pipeline.source().operations(),
@@ -421,10 +422,14 @@ public final class Wiring {
             pipeline.source().scanning().when());
   }
 
-  /** Opens the sink that a pipeline delivers to. */
+  /** Opens the pipeline's sink for a command. */
   public Sink sink(PipelineConfig pipeline) {
+    return sink(pipeline, SinkContext.of(pipeline.name()));
+  }
+
+  Sink sink(PipelineConfig pipeline, SinkContext context) {
     return MongoFailures.opened(
-        "the target", () -> pipeline.target().open(pipeline.name(), schemaTypes(pipeline)));
+        "the target", () -> pipeline.target().open(context.withTypes(schemaTypes(pipeline))));
   }
 
   /**

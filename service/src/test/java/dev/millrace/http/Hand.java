@@ -22,6 +22,8 @@ import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
+import dev.millrace.targets.SinkOpener;
+import dev.millrace.targets.TargetTraits;
 import dev.millrace.testing.Patience;
 import java.time.Duration;
 import java.util.Collections;
@@ -58,7 +60,7 @@ final class Hand {
         new PipelinePlan(
             name,
             new Quiet(source),
-            QuietSink::new,
+            SinkOpener.of(TargetTraits.USUAL, _ -> new QuietSink()),
             QuietStore::new,
             new StartFrom.Now(),
             EnumSet.allOf(Operation.class),

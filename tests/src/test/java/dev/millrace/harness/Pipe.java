@@ -29,7 +29,6 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.model.Position;
 import dev.millrace.settings.Secret;
-import dev.millrace.sink.Sink;
 import dev.millrace.source.CopyPlan;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
@@ -41,8 +40,8 @@ import dev.millrace.source.mongo.options.MongoSourceOptions;
 import dev.millrace.source.mongo.options.Scope;
 import dev.millrace.table.TableName;
 import dev.millrace.table.TableOptions;
+import dev.millrace.targets.SinkOpener;
 import dev.millrace.targets.mongodb.MongoTarget;
-import dev.millrace.targets.nats.JetStreamSink;
 import dev.millrace.targets.nats.NatsLogin;
 import dev.millrace.targets.nats.NatsTarget;
 import dev.millrace.targets.postgres.PostgresTarget;
@@ -265,7 +264,7 @@ public final class Pipe implements AutoCloseable {
                             PreImage.OFF,
                             batchSize)
                         .with(secondaries))),
-            hooks.sink(sink()),
+            hooks.sink(SinkOpener.of(configured())),
             hooks.store(this::store),
             new StartFrom.Now(),
             operations,
@@ -284,23 +283,20 @@ public final class Pipe implements AutoCloseable {
         .gathering(gather);
   }
 
-  private Supplier<Sink> sink() {
+  private dev.millrace.targets.Target configured() {
     return switch (target) {
-      case SQLITE -> () -> new SqliteTarget(file, tables()).open("copy");
-      case POSTGRES -> () -> postgres().open("copy");
-      case MONGODB -> () -> mongo().open("copy");
+      case SQLITE -> new SqliteTarget(file, tables());
+      case POSTGRES -> postgres();
+      case MONGODB -> mongo();
       case JETSTREAM ->
-          () ->
-              JetStreamSink.open(
-                  new NatsTarget(
-                      List.of(targetOr(Lab.nats().url())),
-                      database,
-                      new NatsLogin.None(),
-                      Optional.empty(),
-                      false,
-                      JsonMode.RELAXED,
-                      1),
-                  "copy");
+          new NatsTarget(
+              List.of(targetOr(Lab.nats().url())),
+              database,
+              new NatsLogin.None(),
+              Optional.empty(),
+              false,
+              JsonMode.RELAXED,
+              1);
     };
   }
 

@@ -1,6 +1,7 @@
 package dev.millrace.owners;
 
 import dev.millrace.settings.Secret;
+import dev.millrace.sink.internal.Escalation;
 import dev.millrace.targets.iceberg.catalog.Lake;
 import dev.millrace.targets.iceberg.settings.CatalogSettings;
 import dev.millrace.targets.iceberg.settings.CatalogSettings.Connection;
@@ -23,7 +24,8 @@ class IcebergOtherProgramTest extends OtherProgramCases {
     Connection inWarehouse = new Connection(Kind.JDBC, new Secret(""), "millrace", Map.of());
     return Lake.forWriting(
         new CatalogSettings(inWarehouse, CatalogSettings.FILE + folder.resolve("lake"), "shop"),
-        "program");
+        "program",
+        new Escalation());
   }
 
   @Override

@@ -182,10 +182,7 @@ abstract class ViewScenario {
             new PipelinePlan(
                     plan.name(),
                     hooks.source(plan.source()),
-                    // The hooks would hide from the engine that other sinks buffer their batches.
-                    pipeline().target().type().equals("sqlite")
-                        ? hooks.sink(plan.sink())
-                        : plan.sink(),
+                    hooks.sink(plan.sink()),
                     hooks.store(plan.store()),
                     plan.startFrom(),
                     plan.operations(),

@@ -31,6 +31,8 @@ import dev.millrace.source.mongo.options.EventRules;
 import dev.millrace.source.mongo.options.IdRange;
 import dev.millrace.source.mongo.options.MongoSourceOptions;
 import dev.millrace.source.mongo.options.Scope;
+import dev.millrace.targets.SinkOpener;
+import dev.millrace.targets.TargetTraits;
 import dev.millrace.testing.Hooks;
 import dev.millrace.testing.Moment;
 import dev.millrace.testing.Patience;
@@ -193,7 +195,7 @@ final class BusySnapshot {
         new PipelinePlan(
             "busy",
             hooks.source(opener.apply(options)),
-            hooks.sink(() -> consumer),
+            hooks.sink(SinkOpener.of(TargetTraits.USUAL, _ -> consumer)),
             hooks.store(store::open),
             start,
             operations,

@@ -19,15 +19,15 @@ import dev.millrace.owner.Owners;
 import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
-import dev.millrace.sink.internal.Escalation;
-import dev.millrace.sink.internal.RecoveringSink;
 import dev.millrace.sink.parts.CollectionListing;
 import dev.millrace.sink.parts.ColumnCounts;
+import dev.millrace.sink.parts.ProgressCheck;
 import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.table.MissingTables;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableParcel;
 import dev.millrace.table.TableStep;
+import dev.millrace.targets.SinkContext;
 import dev.millrace.writer.batch.Bookkeeping;
 import dev.millrace.writer.batch.TableWriter;
 import dev.millrace.writer.batch.WritingThread;
@@ -58,18 +58,17 @@ import org.jspecify.annotations.Nullable;
 final class StorageSink extends TableWriter implements ColumnCounts {
   private final TableStorage storage;
   private final TableOptions options;
-  private final String pipeline;
-  private final @Nullable PositionKeeper positions;
 
   /** The settings for converting documents to rows. */
   private final TableParcel.Form form;
 
   private final SinkTraits traits;
+  private final ProgressCheck progressCheck;
   private final WritingThread thread;
   private final RetriedDocuments retries = new RetriedDocuments();
   private final JsonBuffer json = new JsonBuffer();
-  private volatile StorageCalls calls;
-  private volatile StorageTables tables;
+  private final StorageCalls calls;
+  private final StorageTables tables;
 
   /**
    * The random id that the target stores for this pipeline's data. Each checkpoint has it too, in
@@ -82,43 +81,23 @@ final class StorageSink extends TableWriter implements ColumnCounts {
       TableStorage storage,
       TableOptions options,
       TableParcel.Form form,
-      String pipeline,
+      SinkContext context,
       @Nullable PositionKeeper positions) {
-    super(options);
+    super(options, context);
     this.storage = storage;
     this.options = options;
     this.form = form;
-    this.pipeline = pipeline;
-    this.positions = positions;
+
     this.traits =
         OF_TABLES.with(NEEDS_EMPTY_COLLECTIONS).withBatchInterval(storage.batchInterval());
-    this.calls = new StorageCalls(storage, new Escalation());
-    this.tables = new StorageTables(calls, options, pipeline, positions);
+    this.calls = new StorageCalls(storage, context.escalation());
+    this.tables = new StorageTables(calls, options, context.pipeline(), positions);
+    this.progressCheck = storage.progressCheck().orElse(tables::hasProgressed);
     this.thread =
         new WritingThread(
-            LogContext.singleThread("millrace-" + pipeline + "-tables"),
+            LogContext.singleThread("millrace-" + context.pipeline() + "-tables"),
             storage.name(),
             calls::closedError);
-  }
-
-  /**
-   * Sets the policy that decides, after an error, whether to retry, to reconnect, or to continue
-   * without a document or table. Called before {@code fence}.
-   */
-  @Override
-  public void escalateWith(Escalation escalation) {
-    calls = new StorageCalls(storage, escalation);
-    tables = new StorageTables(calls, options, pipeline, positions);
-    if (storage instanceof RecoveringSink recovering) {
-      recovering.escalateWith(escalation);
-    }
-  }
-
-  @Override
-  public boolean isMakingProgress() {
-    return storage instanceof RecoveringSink recovering
-        ? recovering.isMakingProgress()
-        : tables.hasProgressed();
   }
 
   @Override
@@ -195,7 +174,8 @@ final class StorageSink extends TableWriter implements ColumnCounts {
         .withListing(CollectionListing.of(this::collections))
         .withEmptinessCheck(this::areEmpty)
         .withColumnCounts(this)
-        .withTableTimes(() -> tables.times.shares());
+        .withTableTimes(tables.times::shares)
+        .withProgressCheck(progressCheck);
   }
 
   private Set<Namespace> collections() {

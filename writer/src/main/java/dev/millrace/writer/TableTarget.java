@@ -17,6 +17,7 @@ import dev.millrace.table.RowKey;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableParcel;
 import dev.millrace.table.TableView;
+import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.TargetTraits;
 import dev.millrace.targets.Trial;
 import dev.millrace.writer.internal.StorageRecords;
@@ -52,6 +53,14 @@ public interface TableTarget extends TargetWithTables, RemovableTarget {
   }
 
   /**
+   * Opens the storage of a sink. The built-in targets override it to share the pipeline's retries.
+   */
+  @Internal
+  default TableStorage openStorage(SinkContext context) {
+    return openStorage(context.pipeline(), context.types());
+  }
+
+  /**
    * Returns the settings of the tables, such as their names and soft deletes. A target that lets
    * users configure them reads them with {@link TableOptions#in}, and returns them here.
    */
@@ -75,14 +84,15 @@ public interface TableTarget extends TargetWithTables, RemovableTarget {
 
   @Override
   default Sink open(String pipeline) {
-    return open(pipeline, DeclaredTypes.NONE);
+    return open(SinkContext.of(pipeline));
   }
 
+  @Internal
   @Override
-  default Sink open(String pipeline, DeclaredTypes types) {
-    TableStorage storage = openStorage(pipeline, types);
+  default Sink open(SinkContext context) {
+    TableStorage storage = openStorage(context);
     return new StorageSink(
-        storage, tables().with(types), form(storage), pipeline, positionKeeper());
+        storage, tables().with(context.types()), form(storage), context, positionKeeper());
   }
 
   /**

@@ -8,6 +8,7 @@ import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.internal.rules.ColumnSettings;
 import dev.millrace.targets.ColumnTarget;
+import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.Target;
 import dev.millrace.targets.TargetTraits;
 import dev.millrace.targets.Trial;
@@ -30,9 +31,12 @@ public interface TargetWithColumns extends TargetWithTables, ColumnTarget, Colum
   }
 
   @Override
-  default Sink open(String pipeline, DeclaredTypes types) {
-    return with(types).open(pipeline);
+  default Sink open(String pipeline) {
+    return open(SinkContext.of(pipeline).withTypes(tables().columns().declared()));
   }
+
+  @Override
+  Sink open(SinkContext context);
 
   /** Tests the target with the sample documents in {@code trial}, for {@code millrace check}. */
   @Override

@@ -70,7 +70,7 @@ public abstract class StorageContractTest extends SinkContractTest {
 
   @Override
   protected Sink openSink() {
-    return target().open(PIPELINE);
+    return target().open(context(PIPELINE));
   }
 
   @Override

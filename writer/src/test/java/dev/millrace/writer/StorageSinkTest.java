@@ -21,7 +21,6 @@ import dev.millrace.model.Namespace;
 import dev.millrace.owner.Ownership;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.internal.Escalation;
-import dev.millrace.sink.internal.RecoveringSink;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.TableName;
@@ -56,8 +55,8 @@ class StorageSinkTest extends StorageContractTest {
   }
 
   private Sink connected() {
-    Sink sink = open();
-    escalation.connected((RecoveringSink) sink);
+    Sink sink = closedAfterTest(target().open(context(PIPELINE).withWatchdog(escalation)));
+    escalation.connected();
     sink.fence(FIRST, Optional.empty());
     return sink;
   }
@@ -186,7 +185,7 @@ class StorageSinkTest extends StorageContractTest {
             return collection.equals(ORDERS);
           }
         };
-    try (Sink sink = target.open(PIPELINE, onlyOrders)) {
+    try (Sink sink = target.open(context(PIPELINE).withTypes(onlyOrders))) {
       sink.fence(FIRST, Optional.empty());
       deliver(sink, FIRST, source.dropDatabase("shop"));
     }

@@ -9,11 +9,12 @@ import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.supervisor.Supervisor;
 import dev.millrace.lab.Folders;
 import dev.millrace.settings.Secret;
-import dev.millrace.sink.Sink;
 import dev.millrace.source.CopyPlan;
 import dev.millrace.source.StartFrom;
 import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.TableOptions;
+import dev.millrace.targets.SinkOpener;
+import dev.millrace.targets.TargetTraits;
 import dev.millrace.targets.crate.CrateObjects;
 import dev.millrace.targets.crate.CrateTarget;
 import dev.millrace.targets.crate.OnMisfit;
@@ -37,7 +38,7 @@ final class CopyRun implements Contender {
   private static final long PREFETCH_BYTES = 32L << 20;
 
   /** The sink and the checkpoint store of a run. */
-  private record Target(Supplier<Sink> sink, Supplier<CheckpointStore> store) {}
+  private record Target(SinkOpener sink, Supplier<CheckpointStore> store) {}
 
   /** Creates the target of a run. The folder is deleted afterwards. */
   @FunctionalInterface
@@ -59,7 +60,7 @@ final class CopyRun implements Contender {
         readers,
         (scenario, folder) -> {
           MemoryStore store = new MemoryStore();
-          return new Target(NullSink::new, () -> store);
+          return new Target(SinkOpener.of(TargetTraits.USUAL, _ -> new NullSink()), () -> store);
         });
   }
 
@@ -79,8 +80,7 @@ final class CopyRun implements Contender {
           Path file = folder.resolve("copy.db");
           SqliteTarget config = new SqliteTarget(file, tables);
           return new Target(
-              () -> config.open(scenario.stream()),
-              () -> new SqlitePositionFile().open(file, scenario.stream()));
+              SinkOpener.of(config), () -> new SqlitePositionFile().open(file, scenario.stream()));
         });
   }
 
@@ -100,8 +100,7 @@ final class CopyRun implements Contender {
           PostgresTarget config =
               new PostgresTarget(
                   new Secret(scenario.sinkUrl()), Optional.empty(), scenario.stream(), tables);
-          return new Target(
-              () -> config.open(scenario.stream()), () -> config.positions(scenario.stream()));
+          return new Target(SinkOpener.of(config), () -> config.positions(scenario.stream()));
         });
   }
 
@@ -117,7 +116,7 @@ final class CopyRun implements Contender {
                   TableOptions.USUAL,
                   CrateObjects.DYNAMIC,
                   OnMisfit.TEXT);
-          return new Target(() -> config.open(scenario.stream()), Plans.mongoStore(scenario));
+          return new Target(SinkOpener.of(config), Plans.mongoStore(scenario));
         });
   }
 
@@ -145,8 +144,12 @@ final class CopyRun implements Contender {
   private void run(Scenario scenario, Target target) {
     Lags lags = new Lags();
     boolean marked = scenario.task() == Scenario.Task.COPY_WHILE_WRITING;
-    Supplier<Sink> sink =
-        marked ? () -> MarkedSink.around(target.sink().get(), lags) : target.sink();
+    SinkOpener sink =
+        marked
+            ? SinkOpener.of(
+                target.sink().target(),
+                context -> MarkedSink.around(target.sink().open(context), lags))
+            : target.sink();
     long delivered =
         toTheEnd(
             Plans.plan(scenario, sink, target.store(), new StartFrom.Now(), snapshotOnly(readers)));

@@ -4,36 +4,37 @@ import dev.millrace.bench.process.Jvm;
 import dev.millrace.bench.setup.Scenario;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.supervisor.Supervisor;
-import dev.millrace.sink.Sink;
 import dev.millrace.source.CopyPlan;
 import dev.millrace.source.StartFrom;
+import dev.millrace.targets.SinkOpener;
+import dev.millrace.targets.TargetTraits;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** Reads a stream with Millrace's engine, with the program's supervisor, threads and read-ahead. */
 public final class EngineRun implements Contender {
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-  private final Function<Scenario, Supplier<Sink>> sink;
+  private final Function<Scenario, SinkOpener> sink;
   private final boolean storeInMongo;
 
-  private EngineRun(Function<Scenario, Supplier<Sink>> sink, boolean storeInMongo) {
+  private EngineRun(Function<Scenario, SinkOpener> sink, boolean storeInMongo) {
     this.sink = sink;
     this.storeInMongo = storeInMongo;
   }
 
   static EngineRun toNull() {
-    return new EngineRun(scenario -> NullSink::new, false);
+    return new EngineRun(scenario -> SinkOpener.of(TargetTraits.USUAL, _ -> new NullSink()), false);
   }
 
   static EngineRun toJson() {
-    return new EngineRun(scenario -> NullSink::convertingToJson, false);
+    return new EngineRun(
+        scenario -> SinkOpener.of(TargetTraits.USUAL, _ -> NullSink.convertingToJson()), false);
   }
 
-  static EngineRun to(Function<Scenario, Supplier<Sink>> sink) {
+  static EngineRun to(Function<Scenario, SinkOpener> sink) {
     return new EngineRun(sink, true);
   }
 

@@ -11,7 +11,6 @@ import dev.millrace.json.JsonMode;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.settings.Secret;
-import dev.millrace.sink.Sink;
 import dev.millrace.source.CopyPlan;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
@@ -21,7 +20,7 @@ import dev.millrace.source.Subset;
 import dev.millrace.source.mongo.MongoSourceOpener;
 import dev.millrace.source.mongo.options.MongoSourceOptions;
 import dev.millrace.source.mongo.options.Scope;
-import dev.millrace.targets.nats.JetStreamSink;
+import dev.millrace.targets.SinkOpener;
 import dev.millrace.targets.nats.NatsLogin;
 import dev.millrace.targets.nats.NatsTarget;
 import java.time.Duration;
@@ -46,7 +45,7 @@ public final class Plans {
 
   static PipelinePlan plan(
       Scenario scenario,
-      Supplier<Sink> sink,
+      SinkOpener sink,
       Supplier<CheckpointStore> store,
       StartFrom from,
       CopyPlan copy) {
@@ -60,7 +59,7 @@ public final class Plans {
   static PipelinePlan plan(
       String name,
       SourceOpener source,
-      Supplier<Sink> sink,
+      SinkOpener sink,
       Supplier<CheckpointStore> store,
       StartFrom from,
       CopyPlan copy) {
@@ -102,7 +101,7 @@ public final class Plans {
             scenario.mongoUri(), new Namespace(STATE_DATABASE, POSITIONS), scenario.stream());
   }
 
-  static Supplier<Sink> jetStream(Scenario scenario) {
+  static SinkOpener jetStream(Scenario scenario) {
     NatsTarget config =
         new NatsTarget(
             List.of(new Secret(scenario.sinkUrl())),
@@ -112,6 +111,6 @@ public final class Plans {
             false,
             JsonMode.RELAXED,
             1);
-    return () -> JetStreamSink.open(config, scenario.stream());
+    return SinkOpener.of(config);
   }
 }

@@ -9,6 +9,8 @@ import dev.millrace.source.StartFrom;
 import dev.millrace.source.Views;
 import dev.millrace.source.mongo.options.MongoSourceOptions;
 import dev.millrace.source.mongo.options.Scope;
+import dev.millrace.targets.SinkOpener;
+import dev.millrace.targets.TargetTraits;
 import dev.millrace.views.ViewOpener;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -53,7 +55,7 @@ public final class ViewRead {
         Plans.plan(
             "bench",
             new ViewOpener(options, new Views(names, Map.of()), false),
-            () -> sink,
+            SinkOpener.of(TargetTraits.USUAL, _ -> sink),
             () -> store,
             new StartFrom.Now(),
             CopyRun.snapshotOnly(READERS)));

@@ -12,6 +12,8 @@ import dev.millrace.source.CopyPlan.HistoryLost;
 import dev.millrace.source.CopyPlan.Snapshot;
 import dev.millrace.source.internal.ScanLimiter;
 import dev.millrace.source.mongo.options.MongoSourceOptions;
+import dev.millrace.targets.SinkOpener;
+import dev.millrace.targets.TargetTraits;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
@@ -79,7 +81,9 @@ final class TaskPipeline implements AutoCloseable {
                     ? "%s-%s (%s)".formatted(connector, task, it.range())
                     : connector + "-" + task,
                 limiter.ofSnapshots(new ResumedOpener(source, positions::resumption)),
-                () -> new RecordSink(plan.format(), queue, positions::resumption),
+                SinkOpener.of(
+                    TargetTraits.USUAL,
+                    _ -> new RecordSink(plan.format(), queue, positions::resumption)),
                 () -> positions,
                 plan.first(),
                 source.operations(),

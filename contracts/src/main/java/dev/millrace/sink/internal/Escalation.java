@@ -87,10 +87,9 @@ public final class Escalation {
     this.batchLimit = new BatchLimit(nanoClock);
   }
 
-  /** Gives a newly opened sink the error history of the pipeline's earlier connections. */
-  public synchronized void connected(RecoveringSink sink) {
+  /** Notes that a new sink was opened, so that an error can show that it outlasts a connection. */
+  public synchronized void connected() {
     connection++;
-    sink.escalateWith(this);
   }
 
   /**

@@ -93,6 +93,14 @@ public final class SinkParts {
     return new SinkParts(parts.with(TableTimes.class, part));
   }
 
+  public Optional<ProgressCheck> progressCheck() {
+    return parts.find(ProgressCheck.class);
+  }
+
+  public SinkParts withProgressCheck(ProgressCheck part) {
+    return new SinkParts(parts.with(ProgressCheck.class, part));
+  }
+
   /** The interfaces of the parts that are present. */
   public Set<Class<?>> types() {
     return parts.types();

@@ -26,7 +26,7 @@ class EscalationTest {
 
   private void reconnectAfter(Duration time) {
     pass(time);
-    escalation.connected(same -> {});
+    escalation.connected();
   }
 
   /** The cures for a request that always fails. */

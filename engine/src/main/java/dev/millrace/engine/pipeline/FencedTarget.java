@@ -9,7 +9,7 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Term;
 import dev.millrace.sink.Sink;
-import dev.millrace.sink.internal.sweep.SweepingSink;
+import dev.millrace.targets.SinkContext;
 import java.util.Optional;
 
 /**
@@ -53,12 +53,12 @@ record FencedTarget(
       MetricsRecorder metrics,
       Beginning beginning,
       ResourceStack resources) {
-    Sink sink = resources.keep(openSink(plan, leadershipTerm, store));
-    if (sink instanceof SweepingSink sweeping) {
-      // Before a sweep deletes rows, SecondOpinion checks in the source that a sample of their
-      // documents no longer exists.
-      sweeping.checkSweepsWith(resources.keep(new SecondOpinion(plan.source()::copying)));
-    }
+    // Before a sweep deletes rows, SecondOpinion checks in the source that a sample of their
+    // documents no longer exists. It connects only then.
+    SecondOpinion sweeps = new SecondOpinion(plan.source()::copying);
+    SinkContext context = SinkContext.of(plan.name()).withSweeps(sweeps);
+    Sink sink = resources.keep(openSink(plan, context, leadershipTerm, store));
+    resources.keep(sweeps);
 
     StartOwners owners = new StartOwners(plan, leadershipTerm, sink);
     owners.refuseOtherPipelineBeforeTerm(store);
@@ -78,9 +78,12 @@ record FencedTarget(
   }
 
   private static Sink openSink(
-      PipelinePlan plan, LeadershipTerm leadershipTerm, CheckpointStore store) {
+      PipelinePlan plan,
+      SinkContext context,
+      LeadershipTerm leadershipTerm,
+      CheckpointStore store) {
     try {
-      return plan.sink().get();
+      return plan.sink().open(context);
     } catch (MillraceException e) {
       leadershipTerm.lookForStoredPosition(store, e);
       throw e;

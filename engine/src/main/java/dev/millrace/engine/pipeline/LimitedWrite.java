@@ -6,7 +6,7 @@ import dev.millrace.internal.log.LogContext;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.sink.Sink;
-import dev.millrace.sink.internal.CheckedOpener;
+import dev.millrace.targets.SinkContext;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -54,8 +54,7 @@ final class LimitedWrite implements AutoCloseable {
 
   /** Opens the sink without the checks of a start, because a stop writes no rows with it. */
   Sink openSink() {
-    return connections.keep(
-        (plan.sink() instanceof CheckedOpener it ? it.unchecked() : plan.sink()).get());
+    return connections.keep(plan.sink().unchecked().apply(SinkContext.of(plan.name())));
   }
 
   /** Waits for the end of the write, and returns why it has failed; empty if it has not. */

@@ -11,6 +11,7 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Term;
 import dev.millrace.sink.Sink;
 import dev.millrace.source.Source;
+import dev.millrace.targets.SinkContext;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -52,7 +53,7 @@ public final class Rehearsal {
         return false;
       }
       Optional<Checkpoint> stored = state.flatMap(Stored::checkpoint);
-      Sink sink = resources.keep(plan.sink().get());
+      Sink sink = resources.keep(plan.sink().open(SinkContext.of(plan.name())));
       // The edits name the collections that an operator has added or removed at run time.
       CopyState.Edits edits = stored.map(it -> it.copy().edits()).orElse(CopyState.Edits.NONE);
       Source source = resources.keep(plan.source().open(stored, plan.startFrom(), edits));

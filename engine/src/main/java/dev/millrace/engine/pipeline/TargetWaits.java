@@ -2,6 +2,7 @@ package dev.millrace.engine.pipeline;
 
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
+import dev.millrace.sink.Sink;
 import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.parts.SinkParts;
@@ -47,6 +48,10 @@ final class TargetWaits {
     } finally {
       open.remove(wait);
     }
+  }
+
+  Sink measuring(Sink sink) {
+    return measuring(Sink.class, sink);
   }
 
   /**

@@ -7,7 +7,8 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.internal.Escalation;
-import dev.millrace.sink.internal.RecoveringSink;
+import dev.millrace.sink.parts.ProgressCheck;
+import dev.millrace.targets.SinkOpener;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -19,10 +20,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Logs a warning if a call to a pipeline's target or checkpoint store takes long. If the call
- * exceeds a time limit and the sink supports reconnecting (a {@code RecoveringSink}), the watchdog
- * closes the connections, so that the pipeline restarts with new ones. A slow server looks like a
- * frozen one, so the time limit for a wait doubles whenever it is reached. A request that is merely
- * slow therefore gets enough time eventually.
+ * exceeds a time limit and the sink has a {@link ProgressCheck}, the watchdog closes the
+ * connections, so that the pipeline restarts with new ones. A slow server looks like a frozen one,
+ * so the time limit for a wait doubles whenever it is reached. A request that is merely slow
+ * therefore gets enough time eventually.
  */
 public final class TargetWatchdog {
   private static final Logger LOG = LoggerFactory.getLogger(TargetWatchdog.class);
@@ -73,7 +74,7 @@ public final class TargetWatchdog {
   public final class Connections {
     private final TargetWaits waits = new TargetWaits(nanoClock);
     private final ResourceStack resources = new ResourceStack();
-    private volatile @Nullable RecoveringSink recoveringSink;
+    private volatile @Nullable ProgressCheck progressCheck;
 
     /** The timeout for which the watchdog has closed these connections; null if it has not. */
     private volatile @Nullable MillraceException timeoutError;
@@ -84,7 +85,7 @@ public final class TargetWatchdog {
      * Returns a plan in which the watchdog times the calls of the sink and the checkpoint store.
      */
     public PipelinePlan watch(PipelinePlan plan) {
-      return plan.opening(() -> sink(plan.sink()), () -> store(plan.store()));
+      return plan.opening(sinks(plan.sink()), () -> store(plan.store()));
     }
 
     /** Opens the checkpoint store, and wraps it so that the watchdog can time each call. */
@@ -92,14 +93,17 @@ public final class TargetWatchdog {
       return waits.measuring(CheckpointStore.class, resources.keep(waits.during(opener::get)));
     }
 
-    /** Opens the sink, and wraps it so that the watchdog can time each call. */
-    public Sink sink(Supplier<Sink> opener) {
-      Sink sink = resources.keep(waits.during(opener::get));
-      if (sink instanceof RecoveringSink it) {
-        escalation.connected(it);
-        recoveringSink = it;
-      }
-      return waits.measuring(Sink.class, sink);
+    /** Returns an opener that wraps each sink, so that the watchdog can time each call. */
+    public SinkOpener sinks(SinkOpener opener) {
+      return SinkOpener.of(
+          opener.target(),
+          context -> {
+            Sink sink =
+                resources.keep(waits.during(() -> opener.open(context.withWatchdog(escalation))));
+            escalation.connected();
+            progressCheck = sink.parts().progressCheck().orElse(null);
+            return waits.measuring(sink);
+          });
     }
 
     /**
@@ -171,11 +175,11 @@ public final class TargetWatchdog {
       Failure silence = describe(waited);
       CodedLog.warn(LOG, silence, "pipeline {}: {}: {}", pipeline, CODE, silence.message());
     }
-    RecoveringSink sink = connections.recoveringSink;
-    if (sink == null || Math.min(waited.toNanos(), now - lastProgressNanos) < limit.toNanos()) {
+    ProgressCheck check = connections.progressCheck;
+    if (check == null || Math.min(waited.toNanos(), now - lastProgressNanos) < limit.toNanos()) {
       return;
     }
-    if (isMakingProgress(sink)) {
+    if (isMakingProgress(check)) {
       lastProgressNanos = now;
     } else if (connections.waits.longest().compareTo(waited) >= 0) {
       // The wait is measured again, because isMakingProgress() can take seconds, and the slow call
@@ -188,9 +192,9 @@ public final class TargetWatchdog {
    * Asks the sink whether its slow call is advancing. Any exception counts as no progress: a broken
    * server can cause any error, and that must not end the watchdog's thread.
    */
-  private boolean isMakingProgress(RecoveringSink sink) {
+  private boolean isMakingProgress(ProgressCheck check) {
     try {
-      return sink.isMakingProgress();
+      return check.isMakingProgress();
     } catch (RuntimeException e) {
       LOG.debug("pipeline {}: cannot ask the target for its progress", pipeline, e);
       return false;

@@ -35,6 +35,8 @@ import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
+import dev.millrace.targets.SinkOpener;
+import dev.millrace.targets.TargetTraits;
 import dev.millrace.testing.Patience;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -203,7 +205,7 @@ class PipelineStartTest {
         new PipelinePlan(
             "shop",
             opener(),
-            this::sink,
+            SinkOpener.of(TargetTraits.USUAL, _ -> sink()),
             () -> recording("store", CheckpointStore.class, store.open()),
             new StartFrom.Now(),
             EnumSet.allOf(Operation.class),

@@ -10,9 +10,11 @@ import dev.millrace.model.Term;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Parcel;
-import dev.millrace.sink.internal.Escalation;
-import dev.millrace.sink.internal.RecoveringSink;
+import dev.millrace.sink.parts.ProgressCheck;
 import dev.millrace.sink.parts.SinkParts;
+import dev.millrace.targets.SinkContext;
+import dev.millrace.targets.SinkOpener;
+import dev.millrace.targets.TargetTraits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,7 +68,7 @@ class TargetWatchdogTest {
     }
   }
 
-  private class SlowServer extends SlowSink implements RecoveringSink {
+  private class SlowServer extends SlowSink implements ProgressCheck {
     private final boolean progresses;
 
     SlowServer(Duration takes, boolean progresses) {
@@ -75,7 +77,9 @@ class TargetWatchdogTest {
     }
 
     @Override
-    public void escalateWith(Escalation escalation) {}
+    public SinkParts parts() {
+      return SinkParts.NONE.withProgressCheck(this);
+    }
 
     @Override
     public boolean isMakingProgress() {
@@ -84,7 +88,11 @@ class TargetWatchdogTest {
   }
 
   private SlowSink start(SlowSink sink) {
-    watchdog.nextStart().sink(() -> sink).fence(new Term(1), Optional.empty());
+    watchdog
+        .nextStart()
+        .sinks(SinkOpener.of(TargetTraits.USUAL, _ -> sink))
+        .open(SinkContext.of("shop"))
+        .fence(new Term(1), Optional.empty());
     return sink;
   }
 

@@ -29,6 +29,8 @@ import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
+import dev.millrace.targets.SinkOpener;
+import dev.millrace.targets.TargetTraits;
 import dev.millrace.testing.Patience;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
@@ -359,7 +361,7 @@ public final class Fakes {
     return new PipelinePlan(
         "test",
         stream,
-        sink::open,
+        SinkOpener.of(TargetTraits.USUAL, _ -> sink.open()),
         store::open,
         new StartFrom.Now(),
         EnumSet.allOf(Operation.class),

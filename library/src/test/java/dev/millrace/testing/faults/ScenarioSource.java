@@ -24,6 +24,7 @@ import dev.millrace.source.Subset;
 import dev.millrace.source.mongo.MongoSourceOpener;
 import dev.millrace.source.mongo.options.MongoSourceOptions;
 import dev.millrace.source.mongo.options.Scope;
+import dev.millrace.targets.SinkOpener;
 import dev.millrace.targets.Target;
 import dev.millrace.testing.Hooks;
 import java.time.Duration;
@@ -63,7 +64,7 @@ final class ScenarioSource implements AutoCloseable {
             new MongoSourceOpener(
                 new MongoSourceOptions(
                     uri, scope, Subset.ALL, operations, FullDocument.LOOKUP, PreImage.OFF, 0))),
-        () -> into.open(name),
+        SinkOpener.of(into),
         () ->
             into.storesPosition()
                 ? into.positions(name)

@@ -23,7 +23,6 @@ import dev.millrace.owner.OwnerStore;
 import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
-import dev.millrace.sink.internal.Escalation;
 import dev.millrace.sink.parts.CollectionListing;
 import dev.millrace.sink.parts.ColumnCounts;
 import dev.millrace.sink.parts.SinkParts;
@@ -52,6 +51,7 @@ import dev.millrace.table.RowVersion;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableParcel;
 import dev.millrace.table.TableStep;
+import dev.millrace.targets.SinkContext;
 import dev.millrace.writer.batch.Bookkeeping;
 import dev.millrace.writer.batch.TableWriter;
 import dev.millrace.writer.batch.WritingThread;
@@ -144,11 +144,11 @@ public final class SqlSink extends TableWriter implements TableConstraints, Colu
    * Closing the sink closes the database.
    *
    * @param key converts an {@code _id} to the unique key of its row
-   * @param pipeline the pipeline's name, which identifies its row in {@code millrace_state}
    */
   public SqlSink(
-      Database database, TableOptions config, Function<RawValue, String> key, String pipeline) {
-    super(config);
+      Database database, TableOptions config, Function<RawValue, String> key, SinkContext context) {
+    super(config, context);
+    String pipeline = context.pipeline();
     this.database = database;
     this.config = config;
     this.key = key;
@@ -156,7 +156,7 @@ public final class SqlSink extends TableWriter implements TableConstraints, Colu
     this.commits = new CommitTable(database.dialect(), pipeline);
     this.deadLetters = new DeadLetters(database.dialect(), pipeline);
     this.deadLetterStore = new SqlDeadLetterStore(database, pipeline);
-    this.recovery = new Recovery(database.dialect());
+    this.recovery = new Recovery(database.dialect(), context.escalation());
     this.rowSteps = new RowSteps(database, deadLetters, recovery, config.misfits());
     this.suspended =
         new SuspendedTables(database.dialect(), pipeline, database instanceof TrialDatabase);
@@ -251,17 +251,6 @@ public final class SqlSink extends TableWriter implements TableConstraints, Colu
         connection -> requireCatalog().rowSecurity().findings(database, replicated));
   }
 
-  /** Sets the policy that chooses the remedy for an error, such as a retry or a new connection. */
-  @Override
-  public void escalateWith(Escalation escalation) {
-    recovery.escalateWith(escalation);
-  }
-
-  @Override
-  public boolean isMakingProgress() {
-    return database.isMakingProgress();
-  }
-
   @Override
   public SinkTraits traits() {
     return OF_TABLES.with(KEEPS_CHECKPOINT, MOVES_RENAMED, NEEDS_EMPTY_COLLECTIONS);
@@ -275,7 +264,8 @@ public final class SqlSink extends TableWriter implements TableConstraints, Colu
         .withConstraints(this)
         .withColumnCounts(this)
         .withPostponing(this::postponedChanges)
-        .withTableTimes(times::shares);
+        .withTableTimes(times::shares)
+        .withProgressCheck(database::isMakingProgress);
   }
 
   /**

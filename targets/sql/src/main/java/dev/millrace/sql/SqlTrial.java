@@ -12,6 +12,7 @@ import dev.millrace.sql.state.TableNames;
 import dev.millrace.sql.table.DeclaredTables;
 import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.TableOptions;
+import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.Trial;
 import dev.millrace.writer.columns.FieldColumn;
 import dev.millrace.writer.columns.TrialSamples;
@@ -55,7 +56,8 @@ public final class SqlTrial {
         prepare,
         within -> {
           Map<String, List<FieldColumn>> before = columns(within);
-          try (SqlSink sink = new SqlSink(within, config.with(samples), key, trial.pipeline())) {
+          try (SqlSink sink =
+              new SqlSink(within, config.with(samples), key, SinkContext.of(trial.pipeline()))) {
             use.accept(sink);
             Set<Namespace> collections =
                 trial.documents().stream().map(Change.Read::namespace).collect(Collectors.toSet());

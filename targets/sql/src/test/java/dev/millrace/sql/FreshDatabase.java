@@ -5,13 +5,18 @@ import dev.millrace.sink.Sink;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
+import dev.millrace.targets.SinkContext;
 import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.bson.BsonDocument;
 
 /** A database that is fresh for each test. */
 public interface FreshDatabase extends Reading.Place {
-  Sink open(TableOptions tables, String pipeline);
+  Sink open(TableOptions tables, SinkContext context);
+
+  default Sink open(TableOptions tables, String pipeline) {
+    return open(tables, SinkContext.of(pipeline));
+  }
 
   /** What the pipeline's sink keeps aside. */
   DeadLetterStore letters(String pipeline);

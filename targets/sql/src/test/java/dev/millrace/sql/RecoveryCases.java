@@ -12,8 +12,8 @@ import dev.millrace.model.Term;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.internal.Escalation;
-import dev.millrace.sink.internal.RecoveringSink;
 import dev.millrace.table.TableOptions;
+import dev.millrace.targets.SinkContext;
 import dev.millrace.testing.Changes;
 import java.util.List;
 import java.util.Optional;
@@ -113,8 +113,8 @@ public abstract class RecoveryCases {
   }
 
   private void connect() {
-    sink = place().open(TableOptions.USUAL, "orders");
-    escalation.connected((RecoveringSink) sink);
+    sink = place().open(TableOptions.USUAL, SinkContext.of("orders").withWatchdog(escalation));
+    escalation.connected();
     sink.fence(TERM, Optional.empty());
   }
 

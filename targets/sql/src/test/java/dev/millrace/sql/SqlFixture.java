@@ -33,7 +33,7 @@ public abstract class SqlFixture extends SinkContractTest {
   }
 
   protected final Sink open(TableOptions tables) {
-    return place().open(tables, "orders");
+    return place().open(tables, context("orders"));
   }
 
   @Override

@@ -9,6 +9,7 @@ import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
+import dev.millrace.targets.SinkContext;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -22,8 +23,8 @@ public record TypedDatabase(FreshDatabase place) implements FreshDatabase {
   }
 
   @Override
-  public Sink open(TableOptions tables, String pipeline) {
-    return place.open(typed(tables), pipeline);
+  public Sink open(TableOptions tables, SinkContext context) {
+    return place.open(typed(tables), context);
   }
 
   @Override

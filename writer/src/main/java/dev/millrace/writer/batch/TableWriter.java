@@ -12,13 +12,12 @@ import dev.millrace.owner.OwningSink;
 import dev.millrace.owner.TableGuard;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.SinkTraits;
-import dev.millrace.sink.internal.RecoveringSink;
 import dev.millrace.sink.internal.sweep.SweepCheck;
-import dev.millrace.sink.internal.sweep.SweepingSink;
 import dev.millrace.sink.parts.Rejections;
 import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.sink.parts.Suspending;
 import dev.millrace.table.TableOptions;
+import dev.millrace.targets.SinkContext;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -29,17 +28,17 @@ import java.util.Set;
  * fence}, which takes the pipeline over from a former leader, and passes each batch to {@link
  * BatchSteps}.
  */
-public abstract class TableWriter
-    implements Sink, RecoveringSink, SweepingSink, OwningSink, Rejections, Suspending {
+public abstract class TableWriter implements Sink, OwningSink, Rejections, Suspending {
   /** What {@link BatchSteps} does for every subclass. */
   protected static final SinkTraits OF_TABLES = SinkTraits.NONE.with(SWEEPS, HANDLES_KEPT_ROWS);
 
   private final TableOptions options;
-  private volatile SweepCheck sweepCheck = SweepCheck.NONE;
+  private final SweepCheck sweepCheck;
   private volatile TableGuard guard = TableGuard.NONE;
 
-  protected TableWriter(TableOptions options) {
+  protected TableWriter(TableOptions options, SinkContext context) {
     this.options = options;
+    this.sweepCheck = context.sweeps();
   }
 
   /** Returns the pipeline's bookkeeping, which includes its dead letters and suspensions. */
@@ -51,11 +50,6 @@ public abstract class TableWriter
   /** Returns the parts that the {@link #books} provide. A subclass adds its own. */
   protected final SinkParts bookkeepingParts() {
     return SinkParts.NONE.withRejections(this).withSuspending(this);
-  }
-
-  @Override
-  public final void checkSweepsWith(SweepCheck check) {
-    sweepCheck = check;
   }
 
   /**

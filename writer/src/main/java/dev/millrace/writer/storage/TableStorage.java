@@ -1,7 +1,9 @@
 package dev.millrace.writer.storage;
 
+import dev.millrace.internal.Internal;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
+import dev.millrace.sink.parts.ProgressCheck;
 import dev.millrace.table.TableView;
 import java.time.Duration;
 import java.util.Collection;
@@ -251,6 +253,12 @@ public interface TableStorage extends AutoCloseable {
    * dropped or renamed.
    */
   default Optional<UserTables> userTables() {
+    return Optional.empty();
+  }
+
+  /** If empty, a slow batch counts as advancing while calls of the storage succeed. */
+  @Internal
+  default Optional<ProgressCheck> progressCheck() {
     return Optional.empty();
   }
 }

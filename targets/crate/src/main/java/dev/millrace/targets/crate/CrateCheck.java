@@ -18,6 +18,7 @@ import dev.millrace.writer.catalog.TableEntries;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -29,7 +30,7 @@ public final class CrateCheck {
 
   /** Returns the passed checks and the problems. */
   public static List<Finding> run(CrateTarget config) {
-    try (CrateClient client = new CrateClient(config.settings())) {
+    try (CrateClient client = new CrateClient(config.settings(), Optional.empty())) {
       ServerVersion version = ServerVersion.requireSupported(client);
       return new PrivilegeCheck(client, config.schema())
           .error()

@@ -10,12 +10,12 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
 import dev.millrace.settings.DatabaseLogin;
 import dev.millrace.table.ColumnType;
-import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.DocumentJson;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableParcel;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
+import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.TargetTraits;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.crate.client.CratePing;
@@ -104,12 +104,12 @@ public record CrateTarget(
 
   @Override
   public CrateStorage openStorage(String pipeline) {
-    return openStorage(pipeline, DeclaredTypes.NONE);
+    return openStorage(SinkContext.of(pipeline));
   }
 
   @Override
-  public CrateStorage openStorage(String pipeline, DeclaredTypes types) {
-    return new CrateStorage(settings(), pipeline, types);
+  public CrateStorage openStorage(SinkContext context) {
+    return new CrateStorage(settings(), context);
   }
 
   /** Rows carry their BSON even without the setting, because a table stays native. */

@@ -12,6 +12,7 @@ import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.TableName;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableView;
+import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.crate.values.SameValue;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -121,7 +122,7 @@ abstract class ColumnsFixture extends CrateFixture {
             return paths.stream().filter(fieldsWithFractions::contains).collect(Collectors.toSet());
           }
         };
-    Sink sink = config(isNative).open("orders", types);
+    Sink sink = config(isNative).open(SinkContext.of("orders").withTypes(types));
     closing(sink);
     sink.fence(FIRST, Optional.empty());
     return sink;

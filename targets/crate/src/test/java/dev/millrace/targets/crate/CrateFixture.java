@@ -37,7 +37,7 @@ abstract class CrateFixture extends SinkFixture {
 
   @Override
   protected Sink openSink() {
-    return crate.config().open("orders");
+    return crate.config().open(context("orders"));
   }
 
   @Override

@@ -10,6 +10,7 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.table.Row;
+import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.crate.ReplayedCrate.Asked;
 import dev.millrace.targets.crate.client.CrateClient;
 import dev.millrace.targets.crate.state.CrateRecords;
@@ -42,7 +43,8 @@ class CrateRecoveryTest {
   private final Escalation escalation = new Escalation(now::get, pause -> {});
   private final List<Asked> writes = new CopyOnWriteArrayList<>();
   private final ReplayedCrate server = new ReplayedCrate(this::answer);
-  private final CrateStorage storage = server.config().openStorage("pipeline");
+  private final CrateStorage storage =
+      server.config().openStorage(SinkContext.of("pipeline").withWatchdog(escalation));
   private final CrateClient client = storage.client();
   private volatile Function<Asked, String> replies = any -> "bulk-taken";
   private volatile String keys = "key";
@@ -61,7 +63,7 @@ class CrateRecoveryTest {
 
   @BeforeEach
   void open() {
-    escalation.connected(client);
+    escalation.connected();
     writer = new OrdersWriter(storage, MisfitPolicy.DEAD_LETTER);
   }
 

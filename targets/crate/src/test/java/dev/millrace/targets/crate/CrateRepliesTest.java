@@ -14,6 +14,7 @@ import dev.millrace.sink.internal.Escalation;
 import dev.millrace.table.Row;
 import dev.millrace.table.RowVersion;
 import dev.millrace.table.TableOptions;
+import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.crate.ReplayedCrate.Asked;
 import dev.millrace.targets.crate.client.CrateClient;
 import dev.millrace.targets.crate.state.CrateRecords;
@@ -53,9 +54,13 @@ class CrateRepliesTest {
 
   private CrateClient answering(Function<Asked, String> replies) {
     server = new ReplayedCrate(replies);
-    storage = server.config().openStorage("pipeline");
+    storage =
+        server
+            .config()
+            .openStorage(
+                SinkContext.of("pipeline")
+                    .withWatchdog(new Escalation(System::nanoTime, pause -> {})));
     client = storage.client();
-    client.escalateWith(new Escalation(System::nanoTime, pause -> {}));
     return client;
   }
 
@@ -118,7 +123,7 @@ class CrateRepliesTest {
 
   @Test
   void failsTransientlyIfNoServerAnswers() {
-    try (CrateClient asking = new CrateClient(nobody().settings())) {
+    try (CrateClient asking = new CrateClient(nobody().settings(), Optional.empty())) {
       assertThatThrownBy(() -> asking.run("writing to", "orders", "SELECT 1"))
           .hasMessageContaining("MR-CRATE-AWAY");
     }
@@ -150,9 +155,10 @@ class CrateRepliesTest {
     CrateTarget target =
         new CrateTarget(
             usual.nodes(), usual.login(), "doc", usual.tables(), usual.objects(), onMisfit);
-    storage = target.openStorage("pipeline");
+    storage =
+        target.openStorage(
+            SinkContext.of("pipeline").withWatchdog(new Escalation(System::nanoTime, pause -> {})));
     client = storage.client();
-    client.escalateWith(new Escalation(System::nanoTime, pause -> {}));
     return new OrdersWriter(storage, target.tables().misfits());
   }
 

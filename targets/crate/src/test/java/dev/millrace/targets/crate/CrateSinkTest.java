@@ -49,7 +49,7 @@ class CrateSinkTest extends SinkContractTest {
 
   @Override
   protected Sink openSink() {
-    return crate.config().open("orders");
+    return crate.config().open(context("orders"));
   }
 
   @Override

@@ -44,7 +44,7 @@ public final class LiveCrate implements AutoCloseable {
   /** Uses a schema whose name is fixed. {@link #close} drops its tables too. */
   public LiveCrate(String schema) {
     this.schema = schema;
-    this.person = new CrateClient(config(NODE, TableOptions.USUAL).settings());
+    this.person = new CrateClient(config(NODE, TableOptions.USUAL).settings(), Optional.empty());
   }
 
   /** Where the server itself is, without a proxy before it. */

@@ -15,12 +15,12 @@ import dev.millrace.owner.SeizingSink;
 import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.batch.WrittenBeside;
-import dev.millrace.sink.internal.Escalation;
 import dev.millrace.sink.parts.CollectionListing;
 import dev.millrace.sink.parts.ColumnCounts;
 import dev.millrace.sink.parts.Commits;
 import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.table.TableParcel;
+import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.iceberg.catalog.IcebergFailures;
 import dev.millrace.targets.iceberg.catalog.Lake;
 import dev.millrace.targets.iceberg.settings.IcebergSettings;
@@ -74,16 +74,16 @@ final class IcebergSink extends TableWriter implements Commits, ColumnCounts, Se
   /** After an error, the writer's state is undefined until the next fence. */
   private volatile @Nullable MillraceException failure;
 
-  IcebergSink(IcebergSettings settings, String pipeline, InstantSource clock) {
-    super(settings.tables());
+  IcebergSink(IcebergSettings settings, SinkContext context, InstantSource clock) {
+    super(settings.tables(), context);
     this.settings = settings;
-    this.lake = Lake.forWriting(settings.catalog(), pipeline);
+    this.lake = Lake.forWriting(settings.catalog(), context.pipeline(), context.escalation());
     this.writer = new LakeWriter(settings, lake, clock);
     this.form = settings.form();
     this.thread =
         Thread.ofPlatform()
             .daemon()
-            .name("millrace-" + pipeline + "-iceberg")
+            .name("millrace-" + context.pipeline() + "-iceberg")
             .start(LogContext.inherited(this::run));
   }
 
@@ -146,14 +146,8 @@ final class IcebergSink extends TableWriter implements Commits, ColumnCounts, Se
     });
   }
 
-  @Override
-  public void escalateWith(Escalation escalation) {
-    lake.escalateWith(escalation);
-  }
-
   /** Building an index, compacting, and a commit to many tables can each take minutes. */
-  @Override
-  public boolean isMakingProgress() {
+  private boolean isMakingProgress() {
     return unfinished.stream().anyMatch(it -> !it.isDone())
         && lake.sinceProgress().compareTo(STALLED_AFTER) < 0;
   }
@@ -237,7 +231,8 @@ final class IcebergSink extends TableWriter implements Commits, ColumnCounts, Se
     return bookkeepingParts()
         .withListing(CollectionListing.of(this::collections))
         .withCommits(this)
-        .withColumnCounts(this);
+        .withColumnCounts(this)
+        .withProgressCheck(this::isMakingProgress);
   }
 
   @Override

@@ -9,6 +9,7 @@ import dev.millrace.model.Probe;
 import dev.millrace.removal.internal.RemovableTarget;
 import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.internal.Escalation;
 import dev.millrace.source.internal.fields.NamedField;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.DeclaredTypes;
@@ -17,6 +18,7 @@ import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
 import dev.millrace.table.internal.rules.ColumnSettings;
 import dev.millrace.table.internal.rules.RowSettings;
+import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.TargetTraits;
 import dev.millrace.targets.TransactionalTarget;
 import dev.millrace.targets.Trial;
@@ -44,8 +46,8 @@ record IcebergTarget(CatalogSettings catalog, LakeOptions lake, TableOptions tab
   }
 
   @Override
-  public Sink open(String pipeline) {
-    return new IcebergSink(settings(), pipeline, InstantSource.system());
+  public Sink open(SinkContext context) {
+    return new IcebergSink(with(context.types()).settings(), context, InstantSource.system());
   }
 
   @Override
@@ -85,7 +87,7 @@ record IcebergTarget(CatalogSettings catalog, LakeOptions lake, TableOptions tab
 
   @Override
   public CheckpointStore positions(String pipeline) {
-    return new IcebergCheckpointStore(Lake.forWriting(catalog, pipeline));
+    return new IcebergCheckpointStore(Lake.forWriting(catalog, pipeline, new Escalation()));
   }
 
   @Override

@@ -7,18 +7,12 @@ import dev.millrace.sink.Sink;
 import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
-import dev.millrace.sink.internal.sweep.SweepCheck;
-import dev.millrace.sink.internal.sweep.SweepingSink;
 import dev.millrace.sink.parts.Commits;
 import dev.millrace.sink.parts.SinkParts;
 import java.util.Optional;
 
 /** Commits each batch and waits for the maintenance, as the contract suites expect of a sink. */
-record CommittingSink(IcebergSink sink) implements Sink, SweepingSink {
-  @Override
-  public void checkSweepsWith(SweepCheck check) {
-    sink.checkSweepsWith(check);
-  }
+record CommittingSink(IcebergSink sink) implements Sink {
 
   @Override
   public Parcel newParcel() {

@@ -6,6 +6,7 @@ import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.sink.Sink;
+import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.iceberg.commit.LakeState;
 import dev.millrace.targets.iceberg.table.RowFormat;
 import dev.millrace.targets.iceberg.table.Snapshots;
@@ -55,7 +56,9 @@ class IcebergCheckpointStoreTest extends TargetStoreContractTest {
   protected Sink openSink(String pipeline) {
     return new CommittingSink(
         new IcebergSink(
-            new TestLake(folder).target("").settings(), pipeline, InstantSource.system()));
+            new TestLake(folder).target("").settings(),
+            SinkContext.of(pipeline),
+            InstantSource.system()));
   }
 
   @Override

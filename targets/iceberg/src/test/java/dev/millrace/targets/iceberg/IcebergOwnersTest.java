@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.model.Change;
 import dev.millrace.model.Generation;
 import dev.millrace.table.TableView;
+import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.Trial;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.SnapshotMarkers;
@@ -27,7 +28,8 @@ class IcebergOwnersTest extends LakeFixture {
   private void startOwner() {
     start(
         new CommittingSink(
-            new IcebergSink(lake.target("").settings(), "production", InstantSource.system())));
+            new IcebergSink(
+                lake.target("").settings(), SinkContext.of("production"), InstantSource.system())));
   }
 
   @BeforeEach

@@ -25,6 +25,7 @@ import dev.millrace.source.mongo.MongoSourceOpener;
 import dev.millrace.source.mongo.SchemaTypes;
 import dev.millrace.source.mongo.options.MongoSourceOptions;
 import dev.millrace.source.mongo.options.Scope;
+import dev.millrace.targets.SinkOpener;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Patience;
@@ -121,7 +122,9 @@ class IcebergPipelineTest {
         new PipelinePlan(
             "shop",
             new MongoSourceOpener(source),
-            () -> target.open("shop", new SchemaTypes(source)),
+            SinkOpener.of(
+                target.traits(),
+                context -> target.open(context.withTypes(new SchemaTypes(source)))),
             () -> target.positions("shop"),
             new StartFrom.Now(),
             all,

@@ -29,7 +29,8 @@ class IcebergRestSinkTest extends IcebergSinkTest {
   @Override
   protected Sink openSink() {
     return lake.open(
-        "json: relaxed, format_version: 2, soft_deletes: true, layout: {'*': {partition_by: ['bucket(2, id)']}}");
+        "json: relaxed, format_version: 2, soft_deletes: true, layout: {'*': {partition_by: ['bucket(2, id)']}}",
+        context(TestLake.PIPELINE));
   }
 
   @Override

@@ -49,7 +49,7 @@ class IcebergSinkTest extends SinkContractTest {
 
   @Override
   protected Sink openSink() {
-    return lake.open("json: relaxed");
+    return lake.open("json: relaxed", context(TestLake.PIPELINE));
   }
 
   @Override

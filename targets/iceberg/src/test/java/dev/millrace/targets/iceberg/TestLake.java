@@ -8,6 +8,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.table.CellReader;
+import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.iceberg.catalog.Lake;
 import dev.millrace.targets.iceberg.commit.LakeState;
 import dev.millrace.targets.iceberg.storage.Unchecked;
@@ -94,12 +95,21 @@ public final class TestLake implements Closeable {
 
   /** Its maintenance runs only after a commit. */
   CommittingSink open(String settings) {
-    return open(target("commit_interval: 1h, " + settings));
+    return open(settings, SinkContext.of(PIPELINE));
+  }
+
+  CommittingSink open(String settings, SinkContext context) {
+    return open(target("commit_interval: 1h, " + settings), context);
   }
 
   CommittingSink open(IcebergTarget target) {
-    IcebergSink sink = new IcebergSink(target.settings(), PIPELINE, () -> now);
-    escalation.connected(sink);
+    return open(target, SinkContext.of(PIPELINE));
+  }
+
+  private CommittingSink open(IcebergTarget target, SinkContext context) {
+    IcebergSink sink =
+        new IcebergSink(target.settings(), context.withWatchdog(escalation), () -> now);
+    escalation.connected();
     sinks.add(sink);
     return new CommittingSink(sink);
   }

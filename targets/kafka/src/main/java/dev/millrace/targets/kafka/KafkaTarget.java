@@ -17,6 +17,7 @@ import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
 import dev.millrace.table.TableView;
+import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.TargetTraits;
 import dev.millrace.targets.TransactionalTarget;
 import dev.millrace.targets.Trial;
@@ -61,7 +62,12 @@ record KafkaTarget(
 
   @Override
   public Sink open(String pipeline) {
-    return new KafkaSink(this, pipeline);
+    return open(SinkContext.of(pipeline));
+  }
+
+  @Override
+  public Sink open(SinkContext context) {
+    return new KafkaSink(this, context);
   }
 
   @Override

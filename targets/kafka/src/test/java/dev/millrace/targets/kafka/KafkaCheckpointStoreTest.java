@@ -4,6 +4,7 @@ import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.lab.Lab;
 import dev.millrace.sink.Sink;
+import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.kafka.client.Clients;
 import dev.millrace.targets.kafka.records.RecordMaker;
 import dev.millrace.targets.kafka.topics.TopicAdmin;
@@ -48,7 +49,7 @@ class KafkaCheckpointStoreTest extends TargetStoreContractTest {
 
   @Override
   protected Sink openSink(String pipeline) {
-    return new KafkaSink(config(pipeline), pipeline);
+    return new KafkaSink(config(pipeline), SinkContext.of(pipeline));
   }
 
   @Override

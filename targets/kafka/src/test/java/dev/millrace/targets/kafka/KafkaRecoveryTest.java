@@ -8,6 +8,7 @@ import dev.millrace.lab.Lab;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Term;
 import dev.millrace.sink.internal.Escalation;
+import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.kafka.client.Clients;
 import dev.millrace.targets.kafka.client.KafkaErrors;
 import dev.millrace.targets.kafka.client.WriteTimeouts;
@@ -93,9 +94,9 @@ class KafkaRecoveryTest extends PipelineFixture {
     new WriteTimeouts(escalation)
         .failed(Errors.INVALID_PRODUCER_EPOCH.exception(), Duration.ofSeconds(70));
     String id = config.stateTopic();
-    try (KafkaSink next = new KafkaSink(config, "test");
+    try (KafkaSink next = new KafkaSink(config, SinkContext.of("test").withWatchdog(escalation));
         Admin admin = new Clients(config, "test").admin()) {
-      escalation.connected(next);
+      escalation.connected();
       next.fence(new Term(1), Optional.empty());
       assertThat(
               admin.describeTransactions(List.of(id)).description(id).get().transactionTimeoutMs())

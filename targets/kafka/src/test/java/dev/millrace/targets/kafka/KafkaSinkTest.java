@@ -25,7 +25,7 @@ class KafkaSinkTest extends SinkContractTest {
 
   @Override
   protected Sink openSink() {
-    return config.open("test");
+    return config.open(context("test"));
   }
 
   @Override

@@ -17,6 +17,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.internal.sweep.SweepCheck;
+import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.kafka.settings.Compression;
 import dev.millrace.targets.kafka.settings.HeaderForm;
@@ -91,8 +92,7 @@ abstract class PipelineFixture {
   final Optional<Checkpoint> start() {
     stop();
     store = config.positions("test");
-    sink = new KafkaSink(config, "test");
-    sink.checkSweepsWith(sweepCheck);
+    sink = new KafkaSink(config, SinkContext.of("test").withSweeps(sweepCheck));
     CheckpointStore.Begun begun = store.begin(new CheckpointStore.Owner("test", ""));
     term = begun.term();
     return sink.fence(term, begun.checkpoint());

@@ -19,13 +19,13 @@ import dev.millrace.settings.Secret;
 import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
-import dev.millrace.sink.internal.Escalation;
 import dev.millrace.sink.parts.CollectionListing;
 import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.source.mongo.connection.ServerFacts;
 import dev.millrace.table.DataMark;
 import dev.millrace.table.MissingTables;
 import dev.millrace.table.TableOptions;
+import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.mongodb.client.Deployments;
 import dev.millrace.targets.mongodb.client.MongoSettings;
 import dev.millrace.targets.mongodb.client.TargetClient;
@@ -127,11 +127,12 @@ final class MongoSink extends TableWriter implements CollectionListing {
   private boolean hasComparedDeployments;
   private volatile boolean hasTakenOver;
 
-  MongoSink(MongoSettings config, TableOptions options, String pipeline) {
-    super(options);
+  MongoSink(MongoSettings config, TableOptions options, SinkContext context) {
+    super(options, context);
+    String pipeline = context.pipeline();
     // Use a long timeout, because a rename to another database copies the whole collection. The
     // engine has its own limit on how long it waits for the sink.
-    this.target = TargetClient.withLongTimeout(config);
+    this.target = TargetClient.withLongTimeout(config, context.escalation());
     this.sourceUri = config.source();
     this.commits = new CommitDocument(target, config.database(), pipeline);
     this.state = new StateDocument(target, config.states(), pipeline);
@@ -196,21 +197,6 @@ final class MongoSink extends TableWriter implements CollectionListing {
   @Override
   protected Bookkeeping<?, ?> books() {
     return components.books();
-  }
-
-  /**
-   * Receives the pipeline's {@code Escalation}, which remembers errors across reconnects. It
-   * decides whether to retry after an error, to reconnect, or to continue without the data that
-   * caused it.
-   */
-  @Override
-  public void escalateWith(Escalation escalation) {
-    target.escalateWith(escalation);
-  }
-
-  @Override
-  public boolean isMakingProgress() {
-    return target.takeProgress();
   }
 
   /**
@@ -322,7 +308,10 @@ final class MongoSink extends TableWriter implements CollectionListing {
 
   @Override
   public SinkParts parts() {
-    return bookkeepingParts().withListing(this).withEmptinessCheck(this::areEmpty);
+    return bookkeepingParts()
+        .withListing(this)
+        .withEmptinessCheck(this::areEmpty)
+        .withProgressCheck(target::takeProgress);
   }
 
   /** Returns the source names that map to an existing target collection. */

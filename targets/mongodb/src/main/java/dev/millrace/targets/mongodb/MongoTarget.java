@@ -19,10 +19,10 @@ import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
 import dev.millrace.source.mongo.MongoPing;
-import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableView;
 import dev.millrace.targets.Cutover;
+import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.TargetTraits;
 import dev.millrace.targets.TransactionalTarget;
 import dev.millrace.targets.Trial;
@@ -130,12 +130,12 @@ public record MongoTarget(
 
   @Override
   public Sink open(String pipeline) {
-    return open(pipeline, DeclaredTypes.NONE);
+    return open(SinkContext.of(pipeline));
   }
 
   @Override
-  public Sink open(String pipeline, DeclaredTypes types) {
-    return new MongoSink(settings(), TableOptions.USUAL.with(types), pipeline);
+  public Sink open(SinkContext context) {
+    return new MongoSink(settings(), TableOptions.USUAL.with(context.types()), context);
   }
 
   @Override

@@ -10,7 +10,7 @@ import dev.millrace.model.Term;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.internal.Escalation;
-import dev.millrace.sink.internal.RecoveringSink;
+import dev.millrace.targets.SinkContext;
 import dev.millrace.testing.Changes;
 import dev.millrace.testing.CopyStates;
 import dev.millrace.testing.GuardsData;
@@ -53,8 +53,9 @@ class MongoRecoveryTest {
   }
 
   private Sink open(SocketFaults proxy) {
-    Sink sink = place.config(MongoFrames.uri(proxy)).open("test");
-    escalation.connected((RecoveringSink) sink);
+    Sink sink =
+        place.config(MongoFrames.uri(proxy)).open(SinkContext.of("test").withWatchdog(escalation));
+    escalation.connected();
     return sink;
   }
 

@@ -47,7 +47,7 @@ class MongoSinkTest extends SinkContractTest {
 
   @Override
   protected Sink openSink() {
-    return place.config().open("test");
+    return place.config().open(context("test"));
   }
 
   @Override

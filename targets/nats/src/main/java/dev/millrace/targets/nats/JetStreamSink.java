@@ -20,10 +20,9 @@ import dev.millrace.owner.PipelineIdentity;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Parcel;
-import dev.millrace.sink.internal.Escalation;
-import dev.millrace.sink.internal.RecoveringSink;
 import dev.millrace.sink.parts.Rejections;
 import dev.millrace.sink.parts.SinkParts;
+import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.nats.connection.NatsSession;
 import dev.millrace.targets.nats.deadletters.DeadLetterMessages;
 import dev.millrace.targets.nats.deadletters.DeadLetterSubjects;
@@ -78,7 +77,7 @@ import org.slf4j.LoggerFactory;
  * <p>The sink never reconnects. It fails if the outcome of a write is unknown, and the next start
  * reads the position from the stream.
  */
-public final class JetStreamSink implements Sink, RecoveringSink, ExclusiveSink, Rejections {
+public final class JetStreamSink implements Sink, ExclusiveSink, Rejections {
   private static final Logger LOG = LoggerFactory.getLogger(JetStreamSink.class);
 
   private final NatsTarget config;
@@ -107,11 +106,11 @@ public final class JetStreamSink implements Sink, RecoveringSink, ExclusiveSink,
       MessageMaker maker,
       PartialBatches partial) {}
 
-  JetStreamSink(NatsTarget config, String pipeline, LongSupplier nanoClock) {
+  JetStreamSink(NatsTarget config, SinkContext context, LongSupplier nanoClock) {
     this.nanoClock = nanoClock;
     this.config = config;
-    this.pipeline = pipeline;
-    this.session = config.connect("millrace " + pipeline);
+    this.pipeline = context.pipeline();
+    this.session = config.connect("millrace " + pipeline, context.escalation());
     this.admin = new StreamAdmin(session, config.neededSubjects());
     this.running = new RunningPipelines(session);
     this.subjects = new Subjects(config.stream(), config.databaseInSubject());
@@ -126,7 +125,7 @@ public final class JetStreamSink implements Sink, RecoveringSink, ExclusiveSink,
    *     accepts the login
    */
   public static JetStreamSink open(NatsTarget config, String pipeline) {
-    return new JetStreamSink(config, pipeline, System::nanoTime);
+    return new JetStreamSink(config, SinkContext.of(pipeline), System::nanoTime);
   }
 
   /**
@@ -139,21 +138,10 @@ public final class JetStreamSink implements Sink, RecoveringSink, ExclusiveSink,
   }
 
   /**
-   * Receives the pipeline's {@code Escalation}, which remembers errors across reconnects. It
-   * decides whether to retry after an error, to reconnect, or to continue without the data that
-   * caused it.
-   */
-  @Override
-  public void escalateWith(Escalation escalation) {
-    session.escalateWith(escalation);
-  }
-
-  /**
    * Whether any byte has arrived since the last call. That is enough to count as progress, because
    * a reply that never comes is detected by its own timeout.
    */
-  @Override
-  public boolean isMakingProgress() {
+  private boolean isMakingProgress() {
     long bytes = session.bytesReceived();
     return bytesAtLastCheck.getAndSet(bytes) != bytes;
   }
@@ -321,7 +309,7 @@ public final class JetStreamSink implements Sink, RecoveringSink, ExclusiveSink,
 
   @Override
   public SinkParts parts() {
-    return SinkParts.NONE.withRejections(this);
+    return SinkParts.NONE.withRejections(this).withProgressCheck(this::isMakingProgress);
   }
 
   @Override

@@ -13,6 +13,8 @@ import dev.millrace.removal.internal.RemovableTarget;
 import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.internal.Escalation;
+import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.Target;
 import dev.millrace.targets.TargetTraits;
 import dev.millrace.targets.Trial;
@@ -101,7 +103,12 @@ public record NatsTarget(
 
   @Override
   public Sink open(String pipeline) {
-    return JetStreamSink.open(this, pipeline);
+    return open(SinkContext.of(pipeline));
+  }
+
+  @Override
+  public Sink open(SinkContext context) {
+    return new JetStreamSink(this, context, System::nanoTime);
   }
 
   @Override
@@ -144,11 +151,16 @@ public record NatsTarget(
   }
 
   NatsSession connect(String connectionName) {
+    return connect(connectionName, new Escalation());
+  }
+
+  NatsSession connect(String connectionName, Escalation escalation) {
     return NatsSession.open(
         servers,
         (server, isTlsRequired) -> NatsSecurity.options(this, server, isTlsRequired),
         StreamAddress.of(stream, domain),
-        connectionName);
+        connectionName,
+        escalation);
   }
 
   NeededSubjects neededSubjects() {

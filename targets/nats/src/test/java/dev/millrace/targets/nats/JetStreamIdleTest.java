@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.lab.NatsServer;
 import dev.millrace.model.Failure;
+import dev.millrace.targets.SinkContext;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import io.nats.client.api.StreamConfiguration;
@@ -24,7 +25,8 @@ class JetStreamIdleTest extends JetStreamFixture {
   }
 
   private JetStreamSink idleSink(NatsServer server) {
-    JetStreamSink sink = keep(new JetStreamSink(config(server), "test", nanos::get));
+    JetStreamSink sink =
+        keep(new JetStreamSink(config(server), SinkContext.of("test"), nanos::get));
     sink.fence(FIRST, Optional.empty());
     deliver(sink, Samples.start(FIRST), Samples.insert(1));
     assertThat(sink.needsParcel()).isFalse();

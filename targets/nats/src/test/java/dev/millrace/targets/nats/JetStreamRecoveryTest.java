@@ -7,6 +7,7 @@ import dev.millrace.json.JsonMode;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.internal.Escalation;
+import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.nats.stream.StreamAdmin;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.faults.Fault;
@@ -52,9 +53,9 @@ class JetStreamRecoveryTest extends JetStreamFixture {
             JsonMode.RELAXED,
             1,
             MisfitPolicy.STOP);
-    JetStreamSink sink = keep(JetStreamSink.open(config, "test"));
-    sink.escalateWith(new Escalation(System::nanoTime, pause -> {}));
-    return sink;
+    SinkContext context =
+        SinkContext.of("test").withWatchdog(new Escalation(System::nanoTime, pause -> {}));
+    return keep(new JetStreamSink(config, context, System::nanoTime));
   }
 
   @Test

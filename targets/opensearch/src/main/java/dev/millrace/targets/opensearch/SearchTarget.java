@@ -14,7 +14,6 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
 import dev.millrace.model.RawValue;
-import dev.millrace.sink.Sink;
 import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.TableName;
 import dev.millrace.table.TableOptions;
@@ -23,6 +22,7 @@ import dev.millrace.table.TableView;
 import dev.millrace.table.internal.rules.RowSettings;
 import dev.millrace.targets.ColumnTarget;
 import dev.millrace.targets.RebuildableTarget;
+import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.TargetTraits;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.opensearch.client.Cluster;
@@ -77,17 +77,12 @@ public record SearchTarget(
 
   @Override
   public SearchStorage openStorage(String pipeline) {
-    return openStorage(pipeline, DeclaredTypes.NONE);
+    return openStorage(SinkContext.of(pipeline));
   }
 
   @Override
-  public SearchStorage openStorage(String pipeline, DeclaredTypes types) {
-    return new SearchStorage(cluster, names, ids, isNative, types);
-  }
-
-  @Override
-  public Sink open(String pipeline, DeclaredTypes types) {
-    return TableTarget.super.open(pipeline, types);
+  public SearchStorage openStorage(SinkContext context) {
+    return new SearchStorage(cluster, names, ids, isNative, context);
   }
 
   /** Checks the login, and that the existing indexes can hold their collections. */

@@ -19,6 +19,7 @@ import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.MissingValues;
 import dev.millrace.table.TableView;
 import dev.millrace.targets.RebuildableTarget;
+import dev.millrace.targets.SinkContext;
 import dev.millrace.testing.Changes;
 import dev.millrace.testing.CopyStates;
 import dev.millrace.testing.SnapshotMarkers;
@@ -92,7 +93,7 @@ abstract class SearchFixture {
 
   /** Opens a further sink, as a restart does. */
   Optional<Checkpoint> start(Optional<Checkpoint> stored) {
-    sink = target.open("test", types);
+    sink = target.open(SinkContext.of("test").withTypes(types));
     opened.add(sink);
     return sink.fence(TERM, stored);
   }

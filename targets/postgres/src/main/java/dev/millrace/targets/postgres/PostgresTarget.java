@@ -23,6 +23,7 @@ import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
+import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.TargetTraits;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.postgres.connection.PostgresUrl;
@@ -95,9 +96,10 @@ public record PostgresTarget(
   }
 
   @Override
-  public Sink open(String pipeline) {
-    PostgresDatabase database = PostgresDatabase.openForSink(this, pipeline);
-    return new SqlSink(database, tables, database.rowKey(), pipeline);
+  public Sink open(SinkContext context) {
+    PostgresTarget typed = with(context.types());
+    PostgresDatabase database = PostgresDatabase.openForSink(typed, context.pipeline());
+    return new SqlSink(database, typed.tables, database.rowKey(), context);
   }
 
   @Override

@@ -9,9 +9,9 @@ import dev.millrace.model.Term;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.internal.Escalation;
-import dev.millrace.sink.internal.RecoveringSink;
 import dev.millrace.sql.Reading;
 import dev.millrace.table.TableOptions;
+import dev.millrace.targets.SinkContext;
 import dev.millrace.testing.Changes;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.SystemTest;
@@ -77,8 +77,9 @@ class EndedSessionsTest {
     List<MillraceException> errors = new ArrayList<>();
     int stored = 0;
     while (stored < ROWS && errors.size() < 6) {
-      try (Sink sink = schema.open(TableOptions.USUAL, "orders")) {
-        escalation.connected((RecoveringSink) sink);
+      try (Sink sink =
+          schema.open(TableOptions.USUAL, SinkContext.of("orders").withWatchdog(escalation))) {
+        escalation.connected();
         sink.fence(TERM, Optional.empty());
         while (stored < ROWS) {
           stored += deliverBatch(sink, stored);

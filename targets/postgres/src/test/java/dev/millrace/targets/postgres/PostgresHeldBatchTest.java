@@ -10,6 +10,7 @@ import dev.millrace.sql.Reading;
 import dev.millrace.sql.SqlSink;
 import dev.millrace.sql.database.Database;
 import dev.millrace.sql.database.StatementQueue;
+import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.Target;
 import dev.millrace.targets.TransactionalTarget;
 import dev.millrace.testing.GuardsData;
@@ -76,7 +77,12 @@ class PostgresHeldBatchTest extends HeldBatchContractTest {
 
     @Override
     public Sink open(String pipeline) {
-      PostgresDatabase database = PostgresDatabase.openForSink(real, pipeline);
+      return open(SinkContext.of(pipeline));
+    }
+
+    @Override
+    public Sink open(SinkContext context) {
+      PostgresDatabase database = PostgresDatabase.openForSink(real, context.pipeline());
       Database inSteps =
           around(
               Database.class,
@@ -86,7 +92,7 @@ class PostgresHeldBatchTest extends HeldBatchContractTest {
                   arguments[2] = inSteps((Database.Work<?>) arguments[2]);
                 }
               });
-      return new SqlSink(inSteps, real.tables(), database.rowKey(), pipeline);
+      return new SqlSink(inSteps, real.tables(), database.rowKey(), context);
     }
 
     private Database.Work<?> inSteps(Database.Work<?> batch) {

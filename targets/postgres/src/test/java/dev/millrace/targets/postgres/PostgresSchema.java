@@ -13,6 +13,7 @@ import dev.millrace.sql.database.Dialect;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
+import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.postgres.dialect.PostgresDialect;
 import dev.millrace.targets.postgres.rows.ServerEncoding;
 import dev.millrace.testing.Postgres18;
@@ -96,8 +97,8 @@ final class PostgresSchema implements FreshDatabase {
   }
 
   @Override
-  public Sink open(TableOptions tables, String pipeline) {
-    return config(tables).open(pipeline);
+  public Sink open(TableOptions tables, SinkContext context) {
+    return config(tables).open(context.withTypes(tables.columns().declared()));
   }
 
   @Override

@@ -20,19 +20,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Recovery {
   private final Dialect dialect;
-  private volatile Escalation escalation = new Escalation();
-  private Escalation.Attempts attempts = escalation.attempts();
+  private final Escalation escalation;
+  private Escalation.Attempts attempts;
   private @Nullable Unblamed unblamed;
 
   /** The open transaction's first error that is not yet attributed to a table or a document. */
   private record Unblamed(SQLException error, Diagnosis diagnosis) {}
 
-  public Recovery(Dialect dialect) {
+  public Recovery(Dialect dialect, Escalation escalation) {
     this.dialect = dialect;
-  }
-
-  public void escalateWith(Escalation ofPipeline) {
-    escalation = ofPipeline;
+    this.escalation = escalation;
+    this.attempts = escalation.attempts();
   }
 
   /** Runs a transaction, and repeats it after errors for as long as the escalation allows. */

@@ -20,6 +20,7 @@ import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
+import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.TargetTraits;
 import dev.millrace.targets.Trial;
 import java.nio.file.Files;
@@ -42,8 +43,12 @@ public record SqliteTarget(Path file, TableOptions tables) implements SqlTarget 
   }
 
   @Override
-  public Sink open(String pipeline) {
-    return new SqlSink(SharedFile.openForSink(file, pipeline), tables, CanonicalKey::of, pipeline);
+  public Sink open(SinkContext context) {
+    return new SqlSink(
+        SharedFile.openForSink(file, context.pipeline()),
+        tables.with(context.types()),
+        CanonicalKey::of,
+        context);
   }
 
   @Override

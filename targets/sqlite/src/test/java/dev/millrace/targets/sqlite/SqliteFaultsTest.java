@@ -12,6 +12,7 @@ import dev.millrace.sql.SqlCheckpointStore;
 import dev.millrace.sql.SqlSink;
 import dev.millrace.sql.database.Database;
 import dev.millrace.sql.database.Dialect;
+import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.Target;
 import dev.millrace.targets.TransactionalTarget;
 import dev.millrace.testing.GuardsData;
@@ -90,7 +91,12 @@ class SqliteFaultsTest extends FaultContractTest {
 
     @Override
     public Sink open(String pipeline) {
-      return new SqlSink(open(), ColumnSetup.settings("{}"), CanonicalKey::of, pipeline);
+      return open(SinkContext.of(pipeline));
+    }
+
+    @Override
+    public Sink open(SinkContext context) {
+      return new SqlSink(open(), ColumnSetup.settings("{}"), CanonicalKey::of, context);
     }
 
     @Override

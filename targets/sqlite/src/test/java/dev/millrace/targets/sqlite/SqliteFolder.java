@@ -8,6 +8,7 @@ import dev.millrace.sql.database.Dialect;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
+import dev.millrace.targets.SinkContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,8 +27,8 @@ record SqliteFolder(Path folder) implements FreshDatabase {
   }
 
   @Override
-  public Sink open(TableOptions tables, String pipeline) {
-    return new SqliteTarget(file(), tables).open(pipeline);
+  public Sink open(TableOptions tables, SinkContext context) {
+    return new SqliteTarget(file(), tables).open(context.withTypes(tables.columns().declared()));
   }
 
   @Override

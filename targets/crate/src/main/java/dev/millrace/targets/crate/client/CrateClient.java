@@ -5,7 +5,6 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.internal.Diagnosis;
 import dev.millrace.sink.internal.Escalation;
-import dev.millrace.sink.internal.RecoveringSink;
 import dev.millrace.writer.storage.Blame;
 import dev.millrace.writer.storage.Turns;
 import java.net.URI;
@@ -25,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Only one thread at a time may send (see {@link Turns}). Any thread may call {@link #close},
  * which fails the running requests.
  */
-public final class CrateClient implements RecoveringSink, AutoCloseable {
+public final class CrateClient implements AutoCloseable {
   /** The default timeout. A bulk request takes under a second, but a node may pause for GC. */
   private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(1);
 
@@ -42,18 +41,24 @@ public final class CrateClient implements RecoveringSink, AutoCloseable {
     private final CrateHttp http;
     private final String name;
     private final Turns turns = new Turns();
-    private volatile Escalation escalation = new Escalation();
-    private volatile boolean hasWatchdog;
+    private final Escalation escalation;
+    private final boolean hasWatchdog;
     private volatile Optional<String> knownTable = Optional.empty();
 
-    Session(CrateSettings config) {
+    Session(CrateSettings config, Optional<Escalation> watched) {
+      this.escalation = watched.orElseGet(Escalation::new);
+      this.hasWatchdog = watched.isPresent();
       this.http = new CrateHttp(config);
       this.name = "schema %s at %s".formatted(config.schema(), config.nodes().getFirst());
     }
   }
 
-  public CrateClient(CrateSettings config) {
-    this(new Session(config), Optional.empty());
+  /**
+   * @param watched the retry rules of a running pipeline. They turn off this client's timeouts,
+   *     because the pipeline's watchdog limits each wait
+   */
+  public CrateClient(CrateSettings config, Optional<Escalation> watched) {
+    this(new Session(config, watched), Optional.empty());
   }
 
   private CrateClient(Session session, Optional<Namespace> collection) {
@@ -66,17 +71,6 @@ public final class CrateClient implements RecoveringSink, AutoCloseable {
     return new CrateClient(session, Optional.of(new Namespace("table", name)));
   }
 
-  /**
-   * Uses the pipeline's retry rules, and turns off this client's timeouts, because the pipeline's
-   * watchdog limits each wait.
-   */
-  @Override
-  public void escalateWith(Escalation escalation) {
-    session.escalation = escalation;
-    session.hasWatchdog = true;
-  }
-
-  @Override
   public boolean isMakingProgress() {
     return session.http.isMakingProgress();
   }

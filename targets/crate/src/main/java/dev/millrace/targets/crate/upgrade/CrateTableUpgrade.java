@@ -10,9 +10,9 @@ import dev.millrace.owner.OwnerStore;
 import dev.millrace.owner.Owners;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.table.ColumnType;
-import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.FieldRules;
 import dev.millrace.table.TableUpgrade;
+import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.crate.client.CrateClient;
 import dev.millrace.targets.crate.client.CrateSettings;
 import dev.millrace.targets.crate.tables.CrateTable;
@@ -62,7 +62,7 @@ public final class CrateTableUpgrade implements TableUpgrade {
       CrateSettings config, String pipeline, Map<Namespace, Map<String, ColumnType>> retypes) {
     this.retypes = retypes;
     this.config = config;
-    CrateStorage storage = new CrateStorage(config, pipeline, DeclaredTypes.NONE);
+    CrateStorage storage = new CrateStorage(config, SinkContext.of(pipeline));
     this.client = storage.client();
     this.records = storage.records().orElseThrow();
     this.entries = new TableEntries(records, storage, config.tables().name(), pipeline);

@@ -4,11 +4,11 @@ import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
-import dev.millrace.sink.internal.Escalation;
-import dev.millrace.sink.internal.RecoveringSink;
+import dev.millrace.sink.parts.ProgressCheck;
 import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.NameWarnings;
 import dev.millrace.table.TableView;
+import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.crate.client.CrateClient;
 import dev.millrace.targets.crate.client.CrateFailures;
 import dev.millrace.targets.crate.client.CrateSettings;
@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * queries.
  */
 public final class CrateStorage
-    implements TableStorage, RecoveringSink, SeparableStorage, SharedStorage, RemovableStorage {
+    implements TableStorage, SeparableStorage, SharedStorage, RemovableStorage {
   private final CrateClient client;
   private final CrateSettings config;
   private final CrateRecords records;
@@ -68,12 +68,12 @@ public final class CrateStorage
   private final Set<String> doubtful = new HashSet<>();
 
   /** Creates the storage without connecting. The first request connects. */
-  public CrateStorage(CrateSettings config, String pipeline, DeclaredTypes source) {
-    this.client = new CrateClient(config);
-    this.source = source;
+  public CrateStorage(CrateSettings config, SinkContext context) {
+    this.client = new CrateClient(config, context.watched());
+    this.source = context.types();
     this.planner = new ColumnPlanner(client, config, source);
     this.config = config;
-    this.records = new CrateRecords(client, config.schema(), pipeline);
+    this.records = new CrateRecords(client, config.schema(), context.pipeline());
     this.reader = new RowReader(client, config);
   }
 
@@ -138,18 +138,9 @@ public final class CrateStorage
     return Optional.of(new CrateUserTables(client, config, this::open));
   }
 
-  /**
-   * Gives the client the pipeline's {@code Escalation}. It remembers errors across connections, and
-   * decides whether to retry, to reconnect, or to treat a document or a table as the cause.
-   */
   @Override
-  public void escalateWith(Escalation escalation) {
-    client.escalateWith(escalation);
-  }
-
-  @Override
-  public boolean isMakingProgress() {
-    return client.isMakingProgress();
+  public Optional<ProgressCheck> progressCheck() {
+    return Optional.of(client::isMakingProgress);
   }
 
   /**

@@ -58,16 +58,17 @@ public final class Lake implements AutoCloseable {
   private final FileCache cachedFiles = new FileCache();
   private final RecentTables recent = new RecentTables();
   private volatile @Nullable Catalog catalog;
-  private volatile Escalation escalation = new Escalation();
+  private final Escalation escalation;
   private volatile long progressAtNanos = System.nanoTime();
   private volatile boolean closed;
 
   public Lake(CatalogSettings settings, String pipeline) {
-    this(settings, pipeline, false);
+    this(settings, pipeline, false, new Escalation());
   }
 
-  private Lake(CatalogSettings settings, String pipeline, boolean caches) {
+  private Lake(CatalogSettings settings, String pipeline, boolean caches, Escalation escalation) {
     this.caches = caches;
+    this.escalation = escalation;
     this.settings = settings;
     this.pipeline = pipeline;
     this.namespace = org.apache.iceberg.catalog.Namespace.of(settings.namespace().split("\\."));
@@ -80,8 +81,8 @@ public final class Lake implements AutoCloseable {
    * Opens a connection that caches tables and small files. {@code verify} must not use one, because
    * it must see what readers see.
    */
-  public static Lake forWriting(CatalogSettings settings, String pipeline) {
-    return new Lake(settings, pipeline, true);
+  public static Lake forWriting(CatalogSettings settings, String pipeline, Escalation escalation) {
+    return new Lake(settings, pipeline, true, escalation);
   }
 
   public Parallelism parallelism() {
@@ -98,10 +99,6 @@ public final class Lake implements AutoCloseable {
 
   Escalation escalation() {
     return escalation;
-  }
-
-  public void escalateWith(Escalation next) {
-    escalation = next;
   }
 
   /** The time since the last answer of the catalog, or the last transfer of a file. */

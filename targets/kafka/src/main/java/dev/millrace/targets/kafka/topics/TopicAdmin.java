@@ -68,15 +68,17 @@ public final class TopicAdmin {
 
   private final KafkaSettings config;
   private final Admin admin;
-  private volatile Escalation escalation = new Escalation();
+  private final Escalation escalation;
 
+  /** Creates one that remembers no errors of earlier connections. */
   public TopicAdmin(KafkaSettings config, Admin admin) {
-    this.config = config;
-    this.admin = admin;
+    this(config, admin, new Escalation());
   }
 
-  public void escalateWith(Escalation pipelineEscalation) {
-    escalation = pipelineEscalation;
+  public TopicAdmin(KafkaSettings config, Admin admin, Escalation escalation) {
+    this.config = config;
+    this.admin = admin;
+    this.escalation = escalation;
   }
 
   Attempts attempts() {

@@ -24,15 +24,14 @@ import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.batch.WrittenBeside;
 import dev.millrace.sink.internal.Escalation;
-import dev.millrace.sink.internal.RecoveringSink;
 import dev.millrace.sink.internal.Suspensions;
 import dev.millrace.sink.internal.sweep.SweepCheck;
-import dev.millrace.sink.internal.sweep.SweepingSink;
 import dev.millrace.sink.parts.CollectionListing;
 import dev.millrace.sink.parts.Rejections;
 import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.sink.parts.Suspending;
 import dev.millrace.table.DataMark;
+import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.kafka.client.Clients;
 import dev.millrace.targets.kafka.client.KafkaErrors;
 import dev.millrace.targets.kafka.client.TopicReaders;
@@ -80,14 +79,8 @@ import org.slf4j.LoggerFactory;
  * <p>If the outcome of a write is unknown, the engine closes the sink. The next start reads the
  * state, which shows whether the last transaction was committed.
  */
-public final class KafkaSink
-    implements Sink,
-        RecoveringSink,
-        SweepingSink,
-        SeizingSink,
-        ExclusiveSink,
-        Rejections,
-        Suspending {
+public final class KafkaSink implements Sink, SeizingSink, ExclusiveSink, Rejections, Suspending {
+
   private static final Logger LOG = LoggerFactory.getLogger(KafkaSink.class);
 
   private final KafkaSettings config;
@@ -101,10 +94,11 @@ public final class KafkaSink
   private final TopicAdmin topics;
   private final OtherPipelines others;
   private final TopicWarnings warnings;
+  private final SweepCheck sweepCheck;
+  private final WriteTimeouts timeouts;
   private volatile Optional<Future<?>> inFlight = Optional.empty();
   private volatile boolean closed;
-  private volatile SweepCheck sweepCheck = SweepCheck.NONE;
-  private volatile WriteTimeouts timeouts = new WriteTimeouts(new Escalation());
+
   private volatile @Nullable Producer<byte[], byte[]> producer;
   private volatile @Nullable WriterState writerState;
   private @Nullable PipelineIdentity identity;
@@ -145,15 +139,19 @@ public final class KafkaSink
   }
 
   /** Fails at once if the brokers' address is wrong. The clients then connect in the background. */
-  public KafkaSink(KafkaSettings config, String pipeline) {
+  public KafkaSink(KafkaSettings config, SinkContext context) {
+    String pipeline = context.pipeline();
+    Escalation escalation = context.escalation();
     this.config = config;
+    this.sweepCheck = context.sweeps();
+    this.timeouts = new WriteTimeouts(escalation);
     this.clients = new Clients(config, "millrace-" + pipeline);
     this.converter =
         new DeadLetteringConverter(RecordMaker.of(config, pipeline), config.misfits(), retries);
     this.deadLetters = new DeadLetters(config.deadLetterTopic());
     this.admin = clients.admin();
     this.readers = new TopicReaders(clients, admin);
-    this.topics = new TopicAdmin(config, admin);
+    this.topics = new TopicAdmin(config, admin, escalation);
     // Their states are read while `readers` is in the middle of a topic.
     this.others = new OtherPipelines(config, clients, topics, new TopicReaders(clients, admin));
     this.warnings = new TopicWarnings(config);
@@ -161,25 +159,7 @@ public final class KafkaSink
     this.writer = LogContext.singleThread("millrace-" + pipeline + "-kafka");
   }
 
-  /**
-   * Receives the pipeline's {@code Escalation}, which remembers errors across reconnects. It
-   * decides whether to retry after an error, to reconnect, or to continue without the data that
-   * caused it.
-   */
-  @Override
-  public void escalateWith(Escalation escalation) {
-    topics.escalateWith(escalation);
-    timeouts = new WriteTimeouts(escalation);
-  }
-
-  /** Receives the check that must pass before a sweep. */
-  @Override
-  public void checkSweepsWith(SweepCheck check) {
-    sweepCheck = check;
-  }
-
-  @Override
-  public boolean isMakingProgress() {
+  private boolean isMakingProgress() {
     return readers.takeProgress() || others.readers().takeProgress();
   }
 
@@ -385,7 +365,8 @@ public final class KafkaSink
     return SinkParts.NONE
         .withListing(CollectionListing.of(this::collections))
         .withRejections(this)
-        .withSuspending(this);
+        .withSuspending(this)
+        .withProgressCheck(this::isMakingProgress);
   }
 
   /**

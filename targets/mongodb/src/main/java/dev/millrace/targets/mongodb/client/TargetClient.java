@@ -91,21 +91,23 @@ public final class TargetClient implements AutoCloseable {
   private final String name;
   private final Secret uri;
   private final AtomicBoolean progressed = new AtomicBoolean();
-  private volatile Escalation escalation = new Escalation();
+  private final Escalation escalation;
   private volatile boolean closed;
   private boolean refusesBulkWrite;
 
   /** Connects when first used. */
   public TargetClient(MongoSettings config) {
-    this(config, MongoClients::connect);
+    this(config, new Escalation(), MongoClients::connect);
   }
 
   /** A client whose commands may take long, such as index builds and copies. */
-  public static TargetClient withLongTimeout(MongoSettings config) {
-    return new TargetClient(config, uri -> MongoClients.connect(uri, LONGEST_COMMAND));
+  public static TargetClient withLongTimeout(MongoSettings config, Escalation escalation) {
+    return new TargetClient(config, escalation, uri -> MongoClients.connect(uri, LONGEST_COMMAND));
   }
 
-  private TargetClient(MongoSettings config, Function<String, MongoClient> connect) {
+  private TargetClient(
+      MongoSettings config, Escalation escalation, Function<String, MongoClient> connect) {
+    this.escalation = escalation;
     this.uri = config.uri();
     this.name = "MongoDB at " + String.join(",", ConnectionStrings.parse(uri.reveal()).getHosts());
     this.client = connect.apply(uri.reveal());
@@ -115,10 +117,6 @@ public final class TargetClient implements AutoCloseable {
                 .causallyConsistent(false)
                 .defaultTransactionOptions(TRANSACTION_OPTIONS)
                 .build());
-  }
-
-  public void escalateWith(Escalation escalation) {
-    this.escalation = escalation;
   }
 
   public Attempts attempts() {

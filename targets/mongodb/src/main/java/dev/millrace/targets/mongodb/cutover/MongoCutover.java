@@ -8,6 +8,7 @@ import dev.millrace.model.RawValue;
 import dev.millrace.owner.OwnerMessages;
 import dev.millrace.owner.Owners;
 import dev.millrace.owner.Writer;
+import dev.millrace.sink.internal.Escalation;
 import dev.millrace.source.mongo.connection.MongoClients;
 import dev.millrace.source.mongo.options.Scope;
 import dev.millrace.targets.Cutover;
@@ -75,7 +76,7 @@ public final class MongoCutover implements Cutover {
     this.config = config;
     this.pipeline = pipeline;
     this.followed = followed;
-    this.target = TargetClient.withLongTimeout(config);
+    this.target = TargetClient.withLongTimeout(config, new Escalation());
     this.source =
         new SourceDefinitions(
             config, MongoClients.connect(config.source().reveal(), TargetClient.LONGEST_COMMAND));

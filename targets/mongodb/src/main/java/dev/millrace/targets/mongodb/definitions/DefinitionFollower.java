@@ -11,6 +11,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.owner.OwnerMessages;
 import dev.millrace.owner.OwnerStore;
 import dev.millrace.owner.Owners;
+import dev.millrace.sink.internal.Escalation;
 import dev.millrace.targets.mongodb.client.DroppedCollections;
 import dev.millrace.targets.mongodb.client.MongoSettings;
 import dev.millrace.targets.mongodb.client.TargetClient;
@@ -89,7 +90,7 @@ public final class DefinitionFollower implements AutoCloseable {
    */
   DefinitionFollower(
       MongoSettings config, String pipeline, SourceDefinitions source, Runnable guard) {
-    this.target = TargetClient.withLongTimeout(config);
+    this.target = TargetClient.withLongTimeout(config, new Escalation());
     this.source = source;
     this.writer =
         new DefinitionWriter(

@@ -2,6 +2,7 @@ package dev.millrace.targets.nats.connection;
 
 import dev.millrace.model.Failure;
 import dev.millrace.settings.Secret;
+import dev.millrace.sink.internal.Escalation;
 import io.nats.client.AuthenticationException;
 import io.nats.client.Connection;
 import io.nats.client.Nats;
@@ -16,7 +17,7 @@ final class Dialer {
   private final Security security;
   private final String name;
   private final String where;
-  private final LinkTraffic traffic = new LinkTraffic(System::nanoTime);
+  private final LinkTraffic traffic;
   private @Nullable List<ServerAddress> answering;
   private String problem = "";
   private boolean isLoginRejected;
@@ -29,7 +30,8 @@ final class Dialer {
       ServerOrder order,
       String where) {}
 
-  Dialer(List<Secret> servers, Security security, String name) {
+  Dialer(List<Secret> servers, Security security, String name, Escalation escalation) {
+    this.traffic = new LinkTraffic(System::nanoTime, escalation);
     this.order = new ServerOrder(servers);
     this.security = security;
     this.name = name;

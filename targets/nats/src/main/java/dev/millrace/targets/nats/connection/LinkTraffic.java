@@ -28,18 +28,15 @@ final class LinkTraffic extends NoOpStatistics {
   private final LongSupplier nanoClock;
   private final Queue<Request> unanswered = new ArrayDeque<>();
   private final AtomicLong bytesReceived = new AtomicLong();
-  private TimeLimit timeLimit = new Escalation().timeLimit(REPLY_TIMEOUT);
-  private Duration replyTimeout = REPLY_TIMEOUT;
+  private final TimeLimit timeLimit;
+  private final Duration replyTimeout;
   private long bytesSent;
   private long bytesConfirmed;
 
-  LinkTraffic(LongSupplier nanoClock) {
+  LinkTraffic(LongSupplier nanoClock, Escalation escalation) {
     this.nanoClock = nanoClock;
-  }
-
-  void escalateWith(Escalation escalation) {
-    timeLimit = escalation.timeLimit(REPLY_TIMEOUT);
-    replyTimeout = timeLimit.next();
+    this.timeLimit = escalation.timeLimit(REPLY_TIMEOUT);
+    this.replyTimeout = timeLimit.next();
   }
 
   /**

@@ -50,14 +50,15 @@ public final class NatsSession implements AutoCloseable {
   private final String inbox;
   private final Subscription replies;
   private final ServerOrder order;
-  private Escalation escalation = new Escalation();
+  private final Escalation escalation;
   private StreamAddress address;
   private long number;
 
   /** The stream's leader, as last reported by the server; null until then. */
   private @Nullable StreamLeader leader;
 
-  private NatsSession(Dialer.Link link, StreamAddress address) {
+  private NatsSession(Dialer.Link link, StreamAddress address, Escalation escalation) {
+    this.escalation = escalation;
     this.order = link.order();
     this.connection = link.connection();
     this.errors = link.errors();
@@ -76,21 +77,20 @@ public final class NatsSession implements AutoCloseable {
    *     rejected
    */
   public static NatsSession open(
-      List<Secret> servers, Security security, StreamAddress address, String name) {
-    Dialer.Link link = new Dialer(servers, security, name).dial();
+      List<Secret> servers,
+      Security security,
+      StreamAddress address,
+      String name,
+      Escalation escalation) {
+    Dialer.Link link = new Dialer(servers, security, name, escalation).dial();
     try {
-      return new NatsSession(link, address);
+      return new NatsSession(link, address, escalation);
     } catch (IllegalStateException e) {
       throw Failure.transientFailure(
           "MR-NATS-UNREACHABLE",
           "NATS at %s closed the new connection immediately".formatted(link.where()),
           e);
     }
-  }
-
-  public void escalateWith(Escalation pipelineEscalation) {
-    escalation = pipelineEscalation;
-    traffic.escalateWith(pipelineEscalation);
   }
 
   public Attempts attempts() {

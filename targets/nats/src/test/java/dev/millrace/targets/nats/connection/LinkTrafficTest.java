@@ -8,7 +8,8 @@ import org.junit.jupiter.api.Test;
 
 class LinkTrafficTest {
   private Duration time = Duration.ZERO;
-  private final LinkTraffic traffic = new LinkTraffic(() -> time.toNanos());
+  private final Escalation escalation = new Escalation();
+  private final LinkTraffic traffic = new LinkTraffic(() -> time.toNanos(), escalation);
 
   @Test
   void waitsForTheBatchThatWasSentAheadButNotForConfirmedOnes() {
@@ -40,11 +41,10 @@ class LinkTrafficTest {
 
   @Test
   void waitsLongerOnTheConnectionAfterATimeout() {
-    Escalation escalation = new Escalation();
-    traffic.escalateWith(escalation);
+
     traffic.timedOut();
-    LinkTraffic next = new LinkTraffic(() -> time.toNanos());
-    next.escalateWith(escalation);
+    LinkTraffic next = new LinkTraffic(() -> time.toNanos(), escalation);
+
     assertThat(next.beginWait().limit()).hasSeconds(10);
   }
 }

@@ -20,18 +20,17 @@ public final class SearchClient implements AutoCloseable {
   private final SearchHttp http;
   private final Turns turns = new Turns();
   private final AtomicBoolean hasNewAnswer = new AtomicBoolean();
-  private volatile Escalation escalation = new Escalation();
+  private final Escalation escalation;
+  private final Duration limit;
   private volatile boolean refusesPrimaries;
-  private volatile Duration limit = Duration.ofMinutes(1);
 
-  public SearchClient(SearchHttp http) {
+  /**
+   * @param watched the retry rules of a running pipeline, whose watchdog then limits each wait
+   */
+  public SearchClient(SearchHttp http, Optional<Escalation> watched) {
     this.http = http;
-  }
-
-  /** Uses the pipeline's retries, and leaves the time limit to its watchdog. */
-  public void escalateWith(Escalation ofPipeline) {
-    escalation = ofPipeline;
-    limit = Duration.ofDays(1);
+    this.escalation = watched.orElseGet(Escalation::new);
+    this.limit = watched.isPresent() ? Duration.ofDays(1) : Duration.ofMinutes(1);
   }
 
   /** Whether the server has answered since the last call. */

@@ -2,12 +2,12 @@ package dev.millrace.targets.opensearch.writing;
 
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
-import dev.millrace.sink.internal.Escalation;
-import dev.millrace.sink.internal.RecoveringSink;
+import dev.millrace.sink.parts.ProgressCheck;
 import dev.millrace.source.PrivateFields;
 import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.Row;
 import dev.millrace.table.TableView;
+import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.opensearch.client.Cluster;
 import dev.millrace.targets.opensearch.client.Json;
 import dev.millrace.targets.opensearch.client.Request;
@@ -55,12 +55,8 @@ import tools.jackson.databind.node.ObjectNode;
  * <em>reserved</em> names, which begin with {@code millrace_}, hold Millrace's own state instead.
  */
 public final class SearchStorage
-    implements TableStorage,
-        UserTables,
-        RecoveringSink,
-        SeparableStorage,
-        SharedStorage,
-        RemovableStorage {
+    implements TableStorage, UserTables, SeparableStorage, SharedStorage, RemovableStorage {
+
   /**
    * The definition of the index for a temporary collection of MongoDB's {@code $out}. Its documents
    * are later copied to the final index, so this overrides any ingest pipeline or {@code _source}
@@ -105,13 +101,13 @@ public final class SearchStorage
   private Runnable requireLeader = () -> {};
 
   public SearchStorage(
-      Cluster cluster, IndexNames names, DocumentIds ids, boolean isNative, DeclaredTypes source) {
+      Cluster cluster, IndexNames names, DocumentIds ids, boolean isNative, SinkContext context) {
     this.cluster = cluster;
     this.names = names;
     this.ids = ids;
     this.isNative = isNative;
-    this.source = source;
-    this.client = new SearchClient(new SearchHttp(cluster, names.state()));
+    this.source = context.types();
+    this.client = new SearchClient(new SearchHttp(cluster, names.state()), context.watched());
     this.indexes = new Indexes(client);
   }
 
@@ -182,15 +178,9 @@ public final class SearchStorage
     return Duration.ofSeconds(1);
   }
 
-  /** Sets the policy that chooses the remedy for an error, such as a retry or a new connection. */
   @Override
-  public void escalateWith(Escalation escalation) {
-    client.escalateWith(escalation);
-  }
-
-  @Override
-  public boolean isMakingProgress() {
-    return client.isMakingProgress();
+  public Optional<ProgressCheck> progressCheck() {
+    return Optional.of(client::isMakingProgress);
   }
 
   /** Whether an index that fails in this way has lost no documents, and so needs no snapshot. */
