@@ -1,6 +1,5 @@
 package dev.millrace.owner;
 
-import dev.millrace.model.Namespace;
 import java.util.Optional;
 
 /** A sink whose target records the owner of each table. */
@@ -14,12 +13,6 @@ public interface OwningSink extends FilledTables {
   default Optional<OwnerStore> ownersBeforeFence() {
     return Optional.empty();
   }
-
-  /** Whether the rows of deleted documents stay, marked as deleted. */
-  boolean softDeletes();
-
-  /** Whether the target records each state of the collection's documents. */
-  boolean keepsHistory(Namespace collection);
 
   /** Gives the sink the guard that each batch must pass. Called once, before the first batch. */
   void guardWith(TableGuard guard);

@@ -10,9 +10,4 @@ public interface SinkDefaults {
   default boolean needsParcel() {
     return false;
   }
-
-  /** Whether rows stay when their collection is dropped. Snapshots then keep them too. */
-  default boolean keepsDropped() {
-    return false;
-  }
 }

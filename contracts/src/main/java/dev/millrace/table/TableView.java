@@ -7,7 +7,6 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -63,9 +62,6 @@ public interface TableView extends AutoCloseable {
   default Map<Namespace, List<MissingPart>> droppedColumns(Set<Namespace> collections) {
     return Map.of();
   }
-
-  /** Whether rows stay when their collection is dropped. */
-  boolean keepsDropped();
 
   /**
    * The {@link dev.millrace.targets.TargetTraits#rowSettings} of the last start, as far as the
@@ -175,11 +171,6 @@ public interface TableView extends AutoCloseable {
    */
   default Set<String> knownEqual(Namespace namespace, Map<String, RawValue> documents) {
     return Set.of();
-  }
-
-  /** How long a change normally waits for its commit. A comparison waits that much longer. */
-  default Duration commitDelay() {
-    return Duration.ZERO;
   }
 
   /** Receives the rows that were read. */

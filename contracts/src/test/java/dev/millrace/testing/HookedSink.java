@@ -68,11 +68,6 @@ record HookedSink(Hooks hooks, Sink inner) implements Sink, OwningSink {
   }
 
   @Override
-  public boolean keepsDropped() {
-    return inner.keepsDropped();
-  }
-
-  @Override
   public Parcel newParcel() {
     return new HookedParcel(hooks, inner.newParcel());
   }
@@ -150,19 +145,9 @@ record HookedSink(Hooks hooks, Sink inner) implements Sink, OwningSink {
   }
 
   @Override
-  public boolean softDeletes() {
-    return ((OwningSink) inner).softDeletes();
-  }
-
-  @Override
   public Map<Namespace, FilledTable> filledTables(
       Set<Namespace> collections, boolean includesRecorded) {
     return ((OwningSink) inner).filledTables(collections, includesRecorded);
-  }
-
-  @Override
-  public boolean keepsHistory(Namespace collection) {
-    return ((OwningSink) inner).keepsHistory(collection);
   }
 
   @Override

@@ -1,9 +1,12 @@
 package dev.millrace.engine;
 
+import static dev.millrace.targets.TargetTraits.Flag.KEEPS_DROPPED;
+
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.internal.memory.MemoryShare;
 import dev.millrace.model.LastingSetting;
 import dev.millrace.model.Operation;
+import dev.millrace.sink.internal.KeptRows;
 import dev.millrace.source.CopyPlan;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
@@ -97,6 +100,11 @@ public record PipelinePlan(
         lasting,
         gather,
         holds);
+  }
+
+  /** The rows that stay in the target although their documents no longer exist. */
+  public KeptRows keptRows() {
+    return new KeptRows(operations, sink.target().has(KEEPS_DROPPED));
   }
 
   /** Returns a copy that reads a steady stream in rounds, with at most this pause between them. */

@@ -59,7 +59,8 @@ final class Running {
                 "simulated",
                 world.sourceOf(instance),
                 SinkOpener.of(
-                    TargetTraits.USUAL,
+                    TargetTraits.USUAL.withIf(
+                        world.has(Variation.KEEPS_DROPPED), TargetTraits.Flag.KEEPS_DROPPED),
                     context ->
                         world.kind == SinkKind.BUFFERED_TABLE_WITH_STATE
                             ? new SimSink.Buffering(world, instance, context)

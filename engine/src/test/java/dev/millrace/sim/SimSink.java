@@ -144,11 +144,6 @@ class SimSink implements Sink, TableConstraints, Rejections, Suspending {
   }
 
   @Override
-  public boolean keepsDropped() {
-    return world.has(Variation.KEEPS_DROPPED);
-  }
-
-  @Override
   public long deadLetters() {
     return world.has(Variation.DEAD_LETTERS) ? 1 : 0;
   }

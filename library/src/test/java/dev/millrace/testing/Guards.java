@@ -31,7 +31,7 @@ public final class Guards {
             Optional.empty());
     ownership.register();
     OccupiedTables occupied =
-        new OccupiedTables(ownership, owning, CopyState.NEW, Set.of(), owning::keepsHistory);
+        new OccupiedTables(ownership, owning, CopyState.NEW, Set.of(), _ -> false);
     owning.guardWith(ownership.guard(occupied));
     return ownership;
   }

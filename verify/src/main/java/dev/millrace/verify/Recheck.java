@@ -94,7 +94,7 @@ final class Recheck {
     this.comparison = new HashComparison(parts.tables(), lookup, documents, extras);
     this.past = new PastStates(lookup, documents);
     this.progress = progress;
-    this.wait = wait.plus(parts.tables().commitDelay());
+    this.wait = wait.plus(parts.commitDelay());
   }
 
   /**

@@ -6,6 +6,7 @@ import dev.millrace.model.CopyState;
 import dev.millrace.sink.internal.KeptRows;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.table.TableView;
+import java.time.Duration;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -17,6 +18,8 @@ import java.util.function.Predicate;
  * @param scope computes a checkpoint's scope from the configuration and these edits
  * @param tables the target's rows
  * @param kept the rows that are no difference although they have no document
+ * @param commitDelay how long a change normally waits for its commit. A comparison waits that much
+ *     longer
  * @param isRunning whether an instance runs the pipeline, so that its position will advance
  */
 public record VerificationParts(
@@ -25,9 +28,5 @@ public record VerificationParts(
     Function<CopyState.Edits, String> scope,
     TableView tables,
     KeptRows kept,
-    Predicate<Stored> isRunning) {
-  public VerificationParts {
-    // An older plugin declares keepsOnDrop only in its TableView.
-    kept = new KeptRows(kept.operations(), kept.keepsOnDrop() || tables.keepsDropped());
-  }
-}
+    Duration commitDelay,
+    Predicate<Stored> isRunning) {}

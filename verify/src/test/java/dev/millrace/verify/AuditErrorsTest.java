@@ -179,6 +179,7 @@ class AuditErrorsTest implements AuditedPipeline {
         edits -> scope,
         failing,
         new KeptRows(EnumSet.allOf(Operation.class), false),
+        Duration.ZERO,
         any -> true);
   }
 

@@ -135,6 +135,7 @@ class RecheckTest {
               edits -> "",
               view,
               new KeptRows(EnumSet.allOf(Operation.class), false),
+              Duration.ZERO,
               any -> true);
       return new Recheck(parts, copying, true, Progress.NONE, wait)
           .settle(Map.of(row, new BsonInt32(1)), ClusterTime.NONE);

@@ -1,7 +1,5 @@
 package dev.millrace.writer;
 
-import static dev.millrace.targets.TargetTraits.Flag.KEEPS_DROPPED;
-
 import dev.millrace.checkpoint.internal.PositionKeeper;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Namespace;
@@ -85,12 +83,6 @@ public class StorageView implements OwnedTables {
   @Override
   public void forgetColumns(Namespace collection) {
     tables.remove(collection);
-  }
-
-  /** Whether rows stay when their collection is dropped. */
-  @Override
-  public boolean keepsDropped() {
-    return target.traits().has(KEEPS_DROPPED);
   }
 
   @Override

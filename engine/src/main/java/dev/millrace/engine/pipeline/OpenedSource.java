@@ -9,7 +9,6 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.sink.Sink;
-import dev.millrace.sink.internal.KeptRows;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener.Connecting;
@@ -62,7 +61,7 @@ record OpenedSource(
         .map(Checkpoint::copy)
         .filter(CopyState::active)
         .orElseGet(() -> CopyState.over(sink.parts().collections()))
-        .keeping(new KeptRows(plan.operations(), sink.keepsDropped()).names());
+        .keeping(plan.keptRows().names());
   }
 
   /**

@@ -55,7 +55,7 @@ record PipelineParts(
     try {
       PipelineStart opened =
           PipelineStart.open(plan, leadershipTerm, metrics, beginning, resources);
-      SinkFacts sink = new SinkFacts(opened.sink(), plan.operations());
+      SinkFacts sink = new SinkFacts(opened.sink(), plan.keptRows());
       SnapshotContext context =
           SnapshotContext.of(plan.copy(), plan.memory(), opened.start(), sink, rules, nanoClock);
       return connect(plan, opened, context, metrics, resources);

@@ -1,5 +1,7 @@
 package dev.millrace.engine.pipeline;
 
+import static dev.millrace.targets.TargetTraits.Flag.SOFT_DELETES;
+
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.engine.PipelinePlan;
 import dev.millrace.model.Checkpoint;
@@ -20,7 +22,6 @@ import dev.millrace.owner.PipelineIdentity;
 import dev.millrace.owner.SeizingSink;
 import dev.millrace.owner.Writer;
 import dev.millrace.sink.Sink;
-import dev.millrace.sink.internal.KeptRows;
 import dev.millrace.source.CopyPlan.Overwrite;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
@@ -168,8 +169,7 @@ final class StartOwners {
   }
 
   private boolean keepsRows() {
-    return new KeptRows(plan.operations(), sink.keepsDropped())
-        .anyWith(sink instanceof OwningSink it && it.softDeletes());
+    return plan.keptRows().anyWith(plan.sink().target().has(SOFT_DELETES));
   }
 
   private Settlement settleTables(Ownership ownership, CopyState progress) {
@@ -193,7 +193,11 @@ final class StartOwners {
   private OccupiedTables occupiedTables(Ownership ownership, CopyState progress) {
     OwningSink owning = (OwningSink) sink;
     return new OccupiedTables(
-        ownership, owning, progress, sink.parts().suspended().keySet(), owning::keepsHistory);
+        ownership,
+        owning,
+        progress,
+        sink.parts().suspended().keySet(),
+        plan.sink().target()::keepsHistoryOf);
   }
 
   /** A neighbour keeps a table if this source has nothing to put there. */

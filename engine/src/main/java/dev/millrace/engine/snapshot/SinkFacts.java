@@ -31,15 +31,13 @@ public final class SinkFacts {
   /** The answers of {@link TableConstraints#allowsChangesDuringSnapshot}, which asks the target. */
   private final Map<Namespace, Boolean> allowsChanges = new HashMap<>();
 
-  /**
-   * @param operations those that the pipeline delivers
-   */
-  public SinkFacts(Sink sink, Set<Operation> operations) {
+  public SinkFacts(Sink sink, KeptRows keptRows) {
 
     this.traits = sink.traits();
     this.parts = sink.parts();
-    this.movesRenamed = traits.has(MOVES_RENAMED) && operations.contains(Operation.RENAME);
-    this.keptRows = new KeptRows(operations, sink.keepsDropped());
+    this.movesRenamed =
+        traits.has(MOVES_RENAMED) && keptRows.operations().contains(Operation.RENAME);
+    this.keptRows = keptRows;
   }
 
   KeptRows keptRows() {

@@ -253,8 +253,6 @@ class PipelineStartTest {
             SinkTraits.NONE.with(KEEPS_CHECKPOINT, MOVES_RENAMED),
             "parts",
             parts,
-            "softDeletes",
-            false,
             "owners",
             owners,
             "ownersBeforeFence",

@@ -10,6 +10,7 @@ import dev.millrace.model.Operation;
 import dev.millrace.model.Position;
 import dev.millrace.model.RawValue;
 import dev.millrace.model.Term;
+import dev.millrace.sink.internal.KeptRows;
 import dev.millrace.source.CopyPlan;
 import java.util.EnumSet;
 import java.util.UUID;
@@ -26,7 +27,9 @@ record CatalogFixture(SnapshotContext context, SnapshotCatalog catalog) {
             CopyPlan.none(),
             MemoryShare.unlimited(),
             start,
-            new SinkFacts(new Fakes.Remembering().open(), EnumSet.allOf(Operation.class)),
+            new SinkFacts(
+                new Fakes.Remembering().open(),
+                new KeptRows(EnumSet.allOf(Operation.class), false)),
             new SnapshotRules(),
             () -> 0);
     CommitPoints commits =

@@ -11,6 +11,7 @@ import dev.millrace.model.Term;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Parcel;
+import dev.millrace.sink.internal.KeptRows;
 import dev.millrace.sink.parts.Rejections;
 import dev.millrace.sink.parts.SinkParts;
 import java.util.ArrayList;
@@ -34,7 +35,7 @@ class DeadLetterRetriesTest {
 
   private final DeadLetterRetries retries =
       new DeadLetterRetries(
-          new SinkFacts(sink, EnumSet.allOf(Operation.class)),
+          new SinkFacts(sink, new KeptRows(EnumSet.allOf(Operation.class), false)),
           (namespace, ids) -> {
             sentAt.add(seconds);
             return CompletableFuture.completedFuture(null);

@@ -13,6 +13,7 @@ import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.model.Term;
+import dev.millrace.sink.internal.KeptRows;
 import dev.millrace.source.CopyPlan;
 import dev.millrace.source.CopySource.Entry;
 import java.util.ArrayList;
@@ -47,7 +48,9 @@ class PrefetchTest {
             new CopyPlan(CopyPlan.Snapshot.INITIAL, 1, 32 << 20, false, CopyPlan.HistoryLost.FAIL),
             MemoryShare.unlimited(),
             Checkpoint.initial(Fakes.position(0), Term.NONE).with(state),
-            new SinkFacts(new Fakes.Remembering().open(), EnumSet.allOf(Operation.class)),
+            new SinkFacts(
+                new Fakes.Remembering().open(),
+                new KeptRows(EnumSet.allOf(Operation.class), false)),
             new SnapshotRules(),
             nanos::get);
     context

@@ -79,6 +79,7 @@ public final class Comparison implements AutoCloseable {
           edits -> wiring.scope(pipeline, edits),
           tables,
           pipeline.keptRows(),
+          pipeline.target().traits().commitDelay(),
           isRunning);
     } catch (RuntimeException e) {
       tables.close();

@@ -329,11 +329,6 @@ public final class SqlTableView implements OwnedTables {
   }
 
   @Override
-  public boolean keepsDropped() {
-    return config.keepOnDrop();
-  }
-
-  @Override
   public String key(RawValue id) {
     return key.apply(id);
   }

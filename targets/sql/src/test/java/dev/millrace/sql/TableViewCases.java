@@ -101,7 +101,6 @@ public abstract class TableViewCases {
     assertThat(rows(view, List.of("1"))).isEmpty();
     assertThat(view.deadLetters(ORDERS, List.of("1"))).isEmpty();
     assertThat(view.json()).isEqualTo(JsonMode.RELAXED);
-    assertThat(view.keepsDropped()).isFalse();
   }
 
   @Test
@@ -134,7 +133,6 @@ public abstract class TableViewCases {
     TableView view = view(true);
     assertThat(view.keys(ORDERS, null, 10)).containsExactly("0", "2");
     assertThat(rows(view, List.of("0", "1", "2"))).containsOnlyKeys("0", "2");
-    assertThat(view.keepsDropped()).isTrue();
   }
 
   @Test

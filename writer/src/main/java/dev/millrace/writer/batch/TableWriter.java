@@ -73,16 +73,6 @@ public abstract class TableWriter implements Sink, OwningSink, Rejections, Suspe
   }
 
   @Override
-  public final boolean keepsHistory(Namespace collection) {
-    return options.columns().rules().of(collection).history();
-  }
-
-  @Override
-  public final boolean softDeletes() {
-    return options.softDeletes();
-  }
-
-  @Override
   public final void guardWith(TableGuard next) {
     guard = next;
   }
@@ -119,12 +109,6 @@ public abstract class TableWriter implements Sink, OwningSink, Rejections, Suspe
   @Override
   public final void continuesFrom(Checkpoint stored, Set<Namespace> resumed) {
     books().suspensions().continuesFrom(stored, resumed);
-  }
-
-  /** Whether rows stay when their collection is dropped. */
-  @Override
-  public final boolean keepsDropped() {
-    return options.keepOnDrop();
   }
 
   @Override

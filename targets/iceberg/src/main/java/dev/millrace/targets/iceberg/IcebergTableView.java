@@ -31,7 +31,6 @@ import dev.millrace.targets.iceberg.table.TableLabel;
 import dev.millrace.writer.columns.FieldColumn;
 import dev.millrace.writer.columns.FieldValues;
 import dev.millrace.writer.columns.ValuesAsText;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -240,18 +239,8 @@ final class IcebergTableView implements TableView {
   }
 
   @Override
-  public Duration commitDelay() {
-    return settings.lake().commitInterval();
-  }
-
-  @Override
   public List<String> unexpectedNames(Predicate<Namespace> collections) {
     return lake.call(() -> IcebergCheck.names(settings, lake, contents(), collections)).lines();
-  }
-
-  @Override
-  public boolean keepsDropped() {
-    return settings.tables().keepOnDrop();
   }
 
   @Override

@@ -85,11 +85,6 @@ public final class KafkaTableView implements TableView {
   }
 
   @Override
-  public boolean keepsDropped() {
-    return false;
-  }
-
-  @Override
   public String key(RawValue id) {
     return CanonicalKey.of(id);
   }

@@ -105,11 +105,6 @@ public final class MongoTableView implements OwnedTables {
   }
 
   @Override
-  public boolean keepsDropped() {
-    return false;
-  }
-
-  @Override
   public String key(RawValue id) {
     return CanonicalKey.of(id);
   }
