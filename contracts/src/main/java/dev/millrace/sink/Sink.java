@@ -1,13 +1,11 @@
 package dev.millrace.sink;
 
-import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Term;
 import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.parts.SinkParts;
-import java.util.Iterator;
 import java.util.Optional;
 
 /**
@@ -17,9 +15,10 @@ import java.util.Optional;
  * error it closes the sink and opens a new one, so a sink need not reconnect. One thread at a time
  * calls the methods, except those that are marked thread-safe.
  *
- * <p>Four methods are required. {@link SinkDefaults} has the remaining options.
+ * <p>{@link #traits} and {@link #parts} are all that the engine knows of a sink's abilities. No
+ * method has a default, so a wrapper cannot forget one.
  */
-public interface Sink extends SinkDefaults, AutoCloseable {
+public interface Sink extends AutoCloseable {
   /**
    * Makes the target reject writes of older terms, if it can, and returns the checkpoint to resume
    * from. Both must happen atomically. The term is a counter that each start and each new leader
@@ -48,21 +47,15 @@ public interface Sink extends SinkDefaults, AutoCloseable {
   Parcel newParcel();
 
   /**
+   * Whether the sink needs a batch even if it is empty, to store the checkpoint again or to report
+   * an error. Called at least once a second while no batch is in flight. Must not block.
+   */
+  boolean needsParcel();
+
+  /**
    * Closes the sink, and makes a waiting {@link Delivery#await} fail at once with {@code
    * Transient}, even if the target does not respond. Thread-safe.
    */
   @Override
   void close();
-
-  /**
-   * Runs the sink's start-up code without writing or fencing. A follower (a standby instance) calls
-   * it to warm up its JVM, so that a failover is faster. Called instead of {@link #fence}; the sink
-   * is closed afterwards.
-   *
-   * @param term the term of the current leader
-   */
-  default void rehearse(
-      Term term, Optional<Checkpoint> stored, Iterator<? extends Change> changes) {
-    changes.forEachRemaining(newParcel()::add);
-  }
 }

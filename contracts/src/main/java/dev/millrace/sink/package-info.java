@@ -1,8 +1,7 @@
 /**
- * The interfaces through which the engine writes changes to a target.
+ * The interface through which the engine writes changes to a target.
  *
- * <p>Start at {@code Sink}. The engine fills a batch ({@code Parcel}), sends it, and waits for its
- * {@code Delivery}. {@code SinkDefaults} and {@code BufferingSink} describe further abilities of a
- * sink.
+ * <p>Start at {@code Sink}. Its constants are the {@code SinkTraits}, and its optional abilities
+ * the {@code SinkParts}.
  */
 package dev.millrace.sink;

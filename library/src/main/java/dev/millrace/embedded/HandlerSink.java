@@ -156,6 +156,11 @@ public final class HandlerSink implements Sink {
     return new HandlerBatch();
   }
 
+  @Override
+  public boolean needsParcel() {
+    return false;
+  }
+
   /**
    * Does not interrupt the handler of a library user, whose {@link HandlerThread} outlives this
    * sink.

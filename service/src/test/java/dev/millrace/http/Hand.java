@@ -166,6 +166,11 @@ final class Hand {
     }
 
     @Override
+    public boolean needsParcel() {
+      return false;
+    }
+
+    @Override
     public void close() {}
   }
 

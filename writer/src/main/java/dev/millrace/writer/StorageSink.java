@@ -215,6 +215,11 @@ final class StorageSink extends TableWriter implements ColumnCounts {
     return new TableParcel(form, json, retries, this::send);
   }
 
+  @Override
+  public boolean needsParcel() {
+    return false;
+  }
+
   /**
    * Starts writing a batch in the background. The returned {@code Delivery} waits for the write.
    */

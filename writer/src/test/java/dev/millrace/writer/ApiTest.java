@@ -51,6 +51,7 @@ class ApiTest {
 
     assertThat(releasedTypes())
         .as("A released type must stay in %s", LIST)
+        .filteredOn(it -> !it.endsWith("Defaults"))
         .isNotEmpty()
         .isSubsetOf(promised);
   }

@@ -71,6 +71,11 @@ final class NullSink implements Sink {
   }
 
   @Override
+  public boolean needsParcel() {
+    return false;
+  }
+
+  @Override
   public void close() {}
 
   private final class Counted implements Parcel {

@@ -83,6 +83,11 @@ final class RecordSink implements Sink {
   }
 
   @Override
+  public boolean needsParcel() {
+    return false;
+  }
+
+  @Override
   public void close() {
     closed = true;
     queue.wake();

@@ -101,6 +101,14 @@ public final class SinkParts {
     return new SinkParts(parts.with(ProgressCheck.class, part));
   }
 
+  public Optional<WarmUp> warmUp() {
+    return parts.find(WarmUp.class);
+  }
+
+  public SinkParts withWarmUp(WarmUp part) {
+    return new SinkParts(parts.with(WarmUp.class, part));
+  }
+
   /** The interfaces of the parts that are present. */
   public Set<Class<?>> types() {
     return parts.types();

@@ -10,6 +10,7 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Term;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.parts.WarmUp;
 import dev.millrace.source.Source;
 import dev.millrace.targets.SinkContext;
 import java.util.Optional;
@@ -57,8 +58,11 @@ public final class Rehearsal {
       // The edits name the collections that an operator has added or removed at run time.
       CopyState.Edits edits = stored.map(it -> it.copy().edits()).orElse(CopyState.Edits.NONE);
       Source source = resources.keep(plan.source().open(stored, plan.startFrom(), edits));
-      // The sink converts the changes without writing them. It gets the current leader's term.
-      sink.rehearse(state.map(Stored::term).orElse(Term.NONE), stored, source.poll(0).changes());
+      WarmUp warmUp =
+          sink.parts()
+              .warmUp()
+              .orElse((_, _, changes) -> changes.forEachRemaining(sink.newParcel()::add));
+      warmUp.rehearse(state.map(Stored::term).orElse(Term.NONE), stored, source.poll(0).changes());
       return true;
     } catch (MillraceException e) {
       if (e.failure() instanceof Failure.Fenced) {

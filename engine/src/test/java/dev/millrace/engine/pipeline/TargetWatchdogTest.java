@@ -63,6 +63,11 @@ class TargetWatchdogTest {
     }
 
     @Override
+    public boolean needsParcel() {
+      return false;
+    }
+
+    @Override
     public void close() {
       closed = true;
     }

@@ -76,6 +76,11 @@ class DeadLetterRetriesTest {
     }
 
     @Override
+    public boolean needsParcel() {
+      return false;
+    }
+
+    @Override
     public void close() {}
   }
 

@@ -78,6 +78,11 @@ public final class EventConsumer implements Sink {
     };
   }
 
+  @Override
+  public boolean needsParcel() {
+    return false;
+  }
+
   private synchronized void store(List<Change> changes, Checkpoint through) {
     changes.forEach(this::apply);
     checkpoint = Optional.of(through);

@@ -68,6 +68,11 @@ record CommittingSink(IcebergSink sink) implements Sink {
   }
 
   @Override
+  public boolean needsParcel() {
+    return sink.needsParcel();
+  }
+
+  @Override
   public void close() {
     sink.close();
   }

@@ -22,6 +22,7 @@ import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.parts.Rejections;
 import dev.millrace.sink.parts.SinkParts;
+import dev.millrace.sink.parts.WarmUp;
 import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.nats.connection.NatsSession;
 import dev.millrace.targets.nats.deadletters.DeadLetterMessages;
@@ -77,7 +78,7 @@ import org.slf4j.LoggerFactory;
  * <p>The sink never reconnects. It fails if the outcome of a write is unknown, and the next start
  * reads the position from the stream.
  */
-public final class JetStreamSink implements Sink, ExclusiveSink, Rejections {
+public final class JetStreamSink implements Sink, ExclusiveSink, Rejections, WarmUp {
   private static final Logger LOG = LoggerFactory.getLogger(JetStreamSink.class);
 
   private final NatsTarget config;
@@ -209,10 +210,6 @@ public final class JetStreamSink implements Sink, ExclusiveSink, Rejections {
     return start.map(it -> ready.partial().load(tail, it));
   }
 
-  /**
-   * Runs the start-up and conversion code without writing anything. A standby instance calls this
-   * to warm up its JVM, so that a failover is faster.
-   */
   @Override
   public void rehearse(Term term, Optional<Checkpoint> stored, Iterator<? extends Change> changes) {
     Optional<StreamView> stream = admin.find();
@@ -309,7 +306,10 @@ public final class JetStreamSink implements Sink, ExclusiveSink, Rejections {
 
   @Override
   public SinkParts parts() {
-    return SinkParts.NONE.withRejections(this).withProgressCheck(this::isMakingProgress);
+    return SinkParts.NONE
+        .withRejections(this)
+        .withProgressCheck(this::isMakingProgress)
+        .withWarmUp(this);
   }
 
   @Override

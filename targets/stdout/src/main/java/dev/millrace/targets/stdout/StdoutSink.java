@@ -77,6 +77,11 @@ public final class StdoutSink implements Sink {
     return new StdoutBatch(mode, this::write);
   }
 
+  @Override
+  public boolean needsParcel() {
+    return false;
+  }
+
   private void write(JsonBuffer lines) {
     WrittenBeside.await(begin(lines), "the reader of standard output", StdoutSink::closedHere);
   }

@@ -30,6 +30,7 @@ import dev.millrace.sink.parts.CollectionListing;
 import dev.millrace.sink.parts.Rejections;
 import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.sink.parts.Suspending;
+import dev.millrace.sink.parts.WarmUp;
 import dev.millrace.table.DataMark;
 import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.kafka.client.Clients;
@@ -79,7 +80,8 @@ import org.slf4j.LoggerFactory;
  * <p>If the outcome of a write is unknown, the engine closes the sink. The next start reads the
  * state, which shows whether the last transaction was committed.
  */
-public final class KafkaSink implements Sink, SeizingSink, ExclusiveSink, Rejections, Suspending {
+public final class KafkaSink
+    implements Sink, SeizingSink, ExclusiveSink, Rejections, WarmUp, Suspending {
 
   private static final Logger LOG = LoggerFactory.getLogger(KafkaSink.class);
 
@@ -342,10 +344,6 @@ public final class KafkaSink implements Sink, SeizingSink, ExclusiveSink, Reject
     }
   }
 
-  /**
-   * Runs the start-up and conversion code without writing anything. A standby instance calls this
-   * to warm up its JVM, so that a failover is faster.
-   */
   @Override
   public void rehearse(Term term, Optional<Checkpoint> stored, Iterator<? extends Change> changes) {
     peekAtState();
@@ -366,7 +364,8 @@ public final class KafkaSink implements Sink, SeizingSink, ExclusiveSink, Reject
         .withListing(CollectionListing.of(this::collections))
         .withRejections(this)
         .withSuspending(this)
-        .withProgressCheck(this::isMakingProgress);
+        .withProgressCheck(this::isMakingProgress)
+        .withWarmUp(this);
   }
 
   /**
