@@ -10,7 +10,6 @@ import dev.millrace.model.Batch;
 import dev.millrace.owner.ExclusiveSink;
 import dev.millrace.owner.Origin;
 import dev.millrace.owner.OwningSink;
-import dev.millrace.owner.SeizingSink;
 import dev.millrace.sink.Sink;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
@@ -63,7 +62,7 @@ public final class Forwarding<T> {
           CopySource.class, List.of(Leeway.InSource.class),
           Batch.class, List.of(ViewProgress.InBatch.class),
           CheckpointStore.class, List.of(AuditStore.class, AdoptingStore.class),
-          Sink.class, List.of(ExclusiveSink.class, OwningSink.class, SeizingSink.class));
+          Sink.class, List.of(ExclusiveSink.class, OwningSink.class));
 
   private final Class<T> type;
   private final Function<T, ? extends T> wrap;

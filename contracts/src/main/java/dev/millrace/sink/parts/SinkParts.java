@@ -109,6 +109,14 @@ public final class SinkParts {
     return new SinkParts(parts.with(WarmUp.class, part));
   }
 
+  public Optional<Seizing> seizing() {
+    return parts.find(Seizing.class);
+  }
+
+  public SinkParts withSeizing(Seizing part) {
+    return new SinkParts(parts.with(Seizing.class, part));
+  }
+
   /** The interfaces of the parts that are present. */
   public Set<Class<?>> types() {
     return parts.types();

@@ -19,9 +19,9 @@ import dev.millrace.owner.Owners;
 import dev.millrace.owner.Ownership;
 import dev.millrace.owner.OwningSink;
 import dev.millrace.owner.PipelineIdentity;
-import dev.millrace.owner.SeizingSink;
 import dev.millrace.owner.Writer;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.parts.Seizing;
 import dev.millrace.source.CopyPlan.Overwrite;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
@@ -42,7 +42,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>The target of an {@link ExclusiveSink} belongs to one pipeline as a whole.
  *   <li>That of an {@link OwningSink} records an owner for each table.
- *   <li>A {@link SeizingSink} takes over rows with {@code --overwrite}, and records no owners.
+ *   <li>A sink with {@link Seizing} takes over rows with {@code --overwrite}, and records no
+ *       owners.
  * </ul>
  */
 final class StartOwners {
@@ -132,7 +133,7 @@ final class StartOwners {
 
   /**
    * Registers the pipeline in the fenced target, and schedules the snapshots that owners cause. A
-   * {@link SeizingSink} already takes over its rows here.
+   * sink with {@link Seizing} already takes over its rows here.
    */
   Settlement settle(OpenedSource source) {
     Optional<OwnerStore> store = sink instanceof OwningSink it ? it.owners() : Optional.empty();
@@ -243,12 +244,13 @@ final class StartOwners {
   }
 
   /**
-   * Lets a {@link SeizingSink} take over the rows of the source's collections. It does not record
-   * whether their owner kept rows, so only this pipeline's settings decide.
+   * Lets a sink with {@link Seizing} take over the rows of the source's collections. It does not
+   * record whether their owner kept rows, so only this pipeline's settings decide.
    */
   private Settlement seizeRows(Settlement before, @Nullable CopySource reader) {
     Overwrite request = before.overwrite();
-    if (request == null || reader == null || !(sink instanceof SeizingSink seizing)) {
+    Seizing seizing = sink.parts().seizing().orElse(null);
+    if (request == null || reader == null || seizing == null) {
       return before;
     }
     boolean keepsRows = keepsRows();

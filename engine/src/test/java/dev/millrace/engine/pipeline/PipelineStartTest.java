@@ -22,12 +22,12 @@ import dev.millrace.owner.MemoryOwners;
 import dev.millrace.owner.OwnerStore;
 import dev.millrace.owner.OwningSink;
 import dev.millrace.owner.Run;
-import dev.millrace.owner.SeizingSink;
 import dev.millrace.owner.Writer;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.parts.CollectionListing;
 import dev.millrace.sink.parts.EmptinessCheck;
+import dev.millrace.sink.parts.Seizing;
 import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.source.CopyPlan;
 import dev.millrace.source.CopyPlan.Overwrite;
@@ -243,7 +243,8 @@ class PipelineStartTest {
     SinkParts parts =
         SinkParts.NONE
             .withListing(recording("sink", CollectionListing.class, CollectionListing.of(Set::of)))
-            .withEmptinessCheck(recording("sink", EmptinessCheck.class, _ -> Map.of()));
+            .withEmptinessCheck(recording("sink", EmptinessCheck.class, _ -> Map.of()))
+            .withSeizing(recording("sink", Seizing.class, (_, _) -> Set.of()));
     return stub(
         "sink",
         Map.of(
@@ -258,13 +259,10 @@ class PipelineStartTest {
             "ownersBeforeFence",
             owners,
             "filledTables",
-            Map.of(),
-            "seize",
-            Set.of()),
+            Map.of()),
         Sink.class,
         ExclusiveSink.class,
-        OwningSink.class,
-        SeizingSink.class);
+        OwningSink.class);
   }
 
   private <T> T stub(String name, Map<String, Object> answers, Class<T> type, Class<?>... sides) {

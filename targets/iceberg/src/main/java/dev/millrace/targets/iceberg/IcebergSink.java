@@ -11,13 +11,13 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
-import dev.millrace.owner.SeizingSink;
 import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.batch.WrittenBeside;
 import dev.millrace.sink.parts.CollectionListing;
 import dev.millrace.sink.parts.ColumnCounts;
 import dev.millrace.sink.parts.Commits;
+import dev.millrace.sink.parts.Seizing;
 import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.table.TableParcel;
 import dev.millrace.targets.SinkContext;
@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs a {@link LakeWriter} on a thread of its own: batches, commits and maintenance take turns.
  */
-final class IcebergSink extends TableWriter implements Commits, ColumnCounts, SeizingSink {
+final class IcebergSink extends TableWriter implements Commits, ColumnCounts, Seizing {
   /** Usually enough to unlock the index, which spares the next start from building another one. */
   private static final Duration CLOSE_WITHIN = Duration.ofSeconds(2);
 
@@ -232,7 +232,8 @@ final class IcebergSink extends TableWriter implements Commits, ColumnCounts, Se
         .withListing(CollectionListing.of(this::collections))
         .withCommits(this)
         .withColumnCounts(this)
-        .withProgressCheck(this::isMakingProgress);
+        .withProgressCheck(this::isMakingProgress)
+        .withSeizing(this);
   }
 
   @Override

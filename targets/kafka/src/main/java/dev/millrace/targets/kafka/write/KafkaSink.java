@@ -17,7 +17,6 @@ import dev.millrace.model.Reason;
 import dev.millrace.model.Term;
 import dev.millrace.owner.ExclusiveSink;
 import dev.millrace.owner.PipelineIdentity;
-import dev.millrace.owner.SeizingSink;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Delivery;
@@ -28,6 +27,7 @@ import dev.millrace.sink.internal.Suspensions;
 import dev.millrace.sink.internal.sweep.SweepCheck;
 import dev.millrace.sink.parts.CollectionListing;
 import dev.millrace.sink.parts.Rejections;
+import dev.millrace.sink.parts.Seizing;
 import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.sink.parts.Suspending;
 import dev.millrace.sink.parts.WarmUp;
@@ -81,7 +81,7 @@ import org.slf4j.LoggerFactory;
  * state, which shows whether the last transaction was committed.
  */
 public final class KafkaSink
-    implements Sink, SeizingSink, ExclusiveSink, Rejections, WarmUp, Suspending {
+    implements Sink, Seizing, ExclusiveSink, Rejections, WarmUp, Suspending {
 
   private static final Logger LOG = LoggerFactory.getLogger(KafkaSink.class);
 
@@ -365,7 +365,8 @@ public final class KafkaSink
         .withRejections(this)
         .withSuspending(this)
         .withProgressCheck(this::isMakingProgress)
-        .withWarmUp(this);
+        .withWarmUp(this)
+        .withSeizing(this);
   }
 
   /**

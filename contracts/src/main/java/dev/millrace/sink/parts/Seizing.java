@@ -1,10 +1,11 @@
-package dev.millrace.owner;
+package dev.millrace.sink.parts;
 
 import dev.millrace.model.Namespace;
 import java.util.Set;
 
-/** A sink that keeps pipelines apart without an {@link OwnerStore}. */
-public interface SeizingSink {
+/** The part of a sink that keeps pipelines apart without a record of each table's owner. */
+@FunctionalInterface
+public interface Seizing {
   /**
    * Makes the present rows of these collections the pipeline's own, for {@code --overwrite}. Called
    * after {@code fence}, and before the first batch.
