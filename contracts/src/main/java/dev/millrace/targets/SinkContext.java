@@ -1,5 +1,6 @@
 package dev.millrace.targets;
 
+import dev.millrace.owner.PipelineIdentity;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.sink.internal.sweep.SweepCheck;
 import dev.millrace.table.DeclaredTypes;
@@ -15,24 +16,35 @@ import java.util.Optional;
  *     watchdog limits each wait of a sink with a {@code ProgressCheck}, which then needs no time
  *     limit of its own
  * @param sweeps must agree before the sink deletes the rows that a snapshot did not find
+ * @param identity tells this pipeline from another one that has written to the target. It is
+ *     present at a start, and whenever {@code Exclusivity} is used
  */
 public record SinkContext(
-    String pipeline, DeclaredTypes types, Optional<Escalation> watched, SweepCheck sweeps) {
+    String pipeline,
+    DeclaredTypes types,
+    Optional<Escalation> watched,
+    SweepCheck sweeps,
+    Optional<PipelineIdentity> identity) {
   /** Returns the context of a sink that no running pipeline drives, such as that of a command. */
   public static SinkContext of(String pipeline) {
-    return new SinkContext(pipeline, DeclaredTypes.NONE, Optional.empty(), SweepCheck.NONE);
+    return new SinkContext(
+        pipeline, DeclaredTypes.NONE, Optional.empty(), SweepCheck.NONE, Optional.empty());
   }
 
   public SinkContext withTypes(DeclaredTypes declared) {
-    return new SinkContext(pipeline, declared, watched, sweeps);
+    return new SinkContext(pipeline, declared, watched, sweeps, identity);
   }
 
   public SinkContext withWatchdog(Escalation escalation) {
-    return new SinkContext(pipeline, types, Optional.of(escalation), sweeps);
+    return new SinkContext(pipeline, types, Optional.of(escalation), sweeps, identity);
   }
 
   public SinkContext withSweeps(SweepCheck check) {
-    return new SinkContext(pipeline, types, watched, check);
+    return new SinkContext(pipeline, types, watched, check, identity);
+  }
+
+  public SinkContext withIdentity(PipelineIdentity self) {
+    return new SinkContext(pipeline, types, watched, sweeps, Optional.of(self));
   }
 
   /** Returns the pipeline's escalation, or else a new one in each call. */

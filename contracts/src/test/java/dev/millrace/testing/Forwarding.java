@@ -7,7 +7,6 @@ import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.internal.AdoptingStore;
 import dev.millrace.checkpoint.internal.scope.PrivateFingerprints;
 import dev.millrace.model.Batch;
-import dev.millrace.owner.ExclusiveSink;
 import dev.millrace.owner.Origin;
 import dev.millrace.owner.OwningSink;
 import dev.millrace.sink.Sink;
@@ -62,7 +61,7 @@ public final class Forwarding<T> {
           CopySource.class, List.of(Leeway.InSource.class),
           Batch.class, List.of(ViewProgress.InBatch.class),
           CheckpointStore.class, List.of(AuditStore.class, AdoptingStore.class),
-          Sink.class, List.of(ExclusiveSink.class, OwningSink.class));
+          Sink.class, List.of(OwningSink.class));
 
   private final Class<T> type;
   private final Function<T, ? extends T> wrap;

@@ -9,8 +9,6 @@ import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.owner.Claim;
-import dev.millrace.owner.ExclusiveSink;
-import dev.millrace.owner.ExclusiveTarget;
 import dev.millrace.owner.FilledTable;
 import dev.millrace.owner.FilledTables;
 import dev.millrace.owner.FirstClaim;
@@ -30,6 +28,7 @@ import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
 import dev.millrace.table.TableView;
+import dev.millrace.targets.SinkContext;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -56,7 +55,7 @@ public record OwnerCheck(Wiring wiring, PipelineConfig pipeline) {
    * @throws MillraceException if the whole target is another pipeline's
    */
   public List<Finding> findings(Optional<Checkpoint> stored) {
-    if (pipeline.target() instanceof ExclusiveTarget) {
+    if (pipeline.target().traits().exclusive().isPresent()) {
       refuseOtherPipeline();
     }
     return withView((store, tables) -> findings(store, tables, stored)).orElse(List.of());
@@ -216,15 +215,14 @@ public record OwnerCheck(Wiring wiring, PipelineConfig pipeline) {
     return handovers;
   }
 
-  /** Throws if an {@link ExclusiveTarget} is another pipeline's. */
+  /** Throws if a target that only one pipeline may write to is another pipeline's. */
   public void refuseOtherPipeline() {
-    try (Sink sink = wiring.sink(pipeline);
+    PipelineIdentity self =
+        new PipelineIdentity(
+            wiring.source(pipeline), pipeline.source().operations(), /* overwrites= */ false);
+    try (Sink sink = wiring.sink(pipeline, SinkContext.of(pipeline.name()).withIdentity(self));
         CheckpointStore store = wiring.store(pipeline)) {
-      ExclusiveSink exclusive = (ExclusiveSink) sink;
-      exclusive.identify(
-          new PipelineIdentity(
-              wiring.source(pipeline), pipeline.source().operations(), /* overwrites= */ false));
-      exclusive.refuseOtherPipeline(store);
+      sink.parts().exclusivity().ifPresent(it -> it.refuseOtherPipeline(store));
     }
   }
 

@@ -117,6 +117,14 @@ public final class SinkParts {
     return new SinkParts(parts.with(Seizing.class, part));
   }
 
+  public Optional<Exclusivity> exclusivity() {
+    return parts.find(Exclusivity.class);
+  }
+
+  public SinkParts withExclusivity(Exclusivity part) {
+    return new SinkParts(parts.with(Exclusivity.class, part));
+  }
+
   /** The interfaces of the parts that are present. */
   public Set<Class<?>> types() {
     return parts.types();

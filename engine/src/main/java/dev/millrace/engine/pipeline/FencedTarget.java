@@ -56,7 +56,10 @@ record FencedTarget(
     // Before a sweep deletes rows, SecondOpinion checks in the source that a sample of their
     // documents no longer exists. It connects only then.
     SecondOpinion sweeps = new SecondOpinion(plan.source()::copying);
-    SinkContext context = SinkContext.of(plan.name()).withSweeps(sweeps);
+    SinkContext context =
+        SinkContext.of(plan.name())
+            .withSweeps(sweeps)
+            .withIdentity(StartOwners.identity(plan, leadershipTerm));
     Sink sink = resources.keep(openSink(plan, context, leadershipTerm, store));
     resources.keep(sweeps);
 

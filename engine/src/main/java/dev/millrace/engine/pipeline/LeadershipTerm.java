@@ -13,11 +13,11 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Term;
-import dev.millrace.owner.ExclusiveSink;
 import dev.millrace.owner.OwningSink;
 import dev.millrace.owner.PipelineIdentity;
 import dev.millrace.owner.Run;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.parts.Exclusivity;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -98,7 +98,7 @@ final class LeadershipTerm {
   /**
    * Throws if the target is another pipeline's. A retry within the same term need not ask again.
    */
-  void refuseOtherPipeline(ExclusiveSink sink, CheckpointStore store) {
+  void refuseOtherPipeline(Exclusivity sink, CheckpointStore store) {
     if (term != null) {
       return;
     }

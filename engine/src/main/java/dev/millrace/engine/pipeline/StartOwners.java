@@ -9,7 +9,6 @@ import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
-import dev.millrace.owner.ExclusiveSink;
 import dev.millrace.owner.Namesakes;
 import dev.millrace.owner.OccupiedTables;
 import dev.millrace.owner.Origin;
@@ -40,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * third, and {@link #takeTables} at its end. There are three kinds of ownership:
  *
  * <ul>
- *   <li>The target of an {@link ExclusiveSink} belongs to one pipeline as a whole.
+ *   <li>The target of a sink with {@link Exclusivity} belongs to one pipeline as a whole.
  *   <li>That of an {@link OwningSink} records an owner for each table.
  *   <li>A sink with {@link Seizing} takes over rows with {@code --overwrite}, and records no
  *       owners.
@@ -92,7 +91,18 @@ final class StartOwners {
     this.plan = plan;
     this.leadershipTerm = leadershipTerm;
     this.sink = sink;
-    this.overwrite = leadershipTerm.hasStarted ? null : plan.copy().overwrite();
+    this.overwrite = pendingOverwrite(plan, leadershipTerm);
+  }
+
+  private static @Nullable Overwrite pendingOverwrite(
+      PipelinePlan plan, LeadershipTerm leadershipTerm) {
+    return leadershipTerm.hasStarted ? null : plan.copy().overwrite();
+  }
+
+  /** Describes the starting pipeline to its sink. Asks no server. */
+  static PipelineIdentity identity(PipelinePlan plan, LeadershipTerm leadershipTerm) {
+    return new PipelineIdentity(
+        plan.source(), plan.operations(), pendingOverwrite(plan, leadershipTerm) != null);
   }
 
   /** Whether this start applies {@code --overwrite}. */
@@ -104,11 +114,8 @@ final class StartOwners {
    * Refuses a target that is another pipeline's as a whole, because a new term can stop that one.
    */
   void refuseOtherPipelineBeforeTerm(CheckpointStore store) {
-    if (sink instanceof ExclusiveSink exclusive) {
-      exclusive.identify(new PipelineIdentity(plan.source(), plan.operations(), overwrites()));
-      if (!overwrites()) {
-        leadershipTerm.refuseOtherPipeline(exclusive, store);
-      }
+    if (!overwrites()) {
+      sink.parts().exclusivity().ifPresent(it -> leadershipTerm.refuseOtherPipeline(it, store));
     }
   }
 

@@ -17,7 +17,6 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.model.Term;
 import dev.millrace.owner.Claim;
-import dev.millrace.owner.ExclusiveSink;
 import dev.millrace.owner.MemoryOwners;
 import dev.millrace.owner.OwnerStore;
 import dev.millrace.owner.OwningSink;
@@ -27,6 +26,7 @@ import dev.millrace.sink.Sink;
 import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.parts.CollectionListing;
 import dev.millrace.sink.parts.EmptinessCheck;
+import dev.millrace.sink.parts.Exclusivity;
 import dev.millrace.sink.parts.Seizing;
 import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.source.CopyPlan;
@@ -35,6 +35,7 @@ import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
+import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.SinkOpener;
 import dev.millrace.targets.TargetTraits;
 import dev.millrace.testing.Patience;
@@ -69,7 +70,7 @@ class PipelineStartTest {
   /** The methods that reach a server, or prepare the sink for that. */
   private static final Set<String> REQUESTS =
       Set.of(
-          ("connect open copying landmark list now begin resume save identify refuseOtherPipeline"
+          ("connect open copying landmark list now begin resume save refuseOtherPipeline"
                   + " fence collections writtenCollections areEmpty seize guardWith read register"
                   + " replace")
               .split(" "));
@@ -205,7 +206,7 @@ class PipelineStartTest {
         new PipelinePlan(
             "shop",
             opener(),
-            SinkOpener.of(TargetTraits.USUAL, _ -> sink()),
+            SinkOpener.of(TargetTraits.USUAL, this::sink),
             () -> recording("store", CheckpointStore.class, store.open()),
             new StartFrom.Now(),
             EnumSet.allOf(Operation.class),
@@ -236,7 +237,8 @@ class PipelineStartTest {
   }
 
   /** No real sink has all three kinds of ownership. */
-  private Sink sink() {
+  private Sink sink(SinkContext context) {
+    context.identity().ifPresent(_ -> requests.add("sink.identify"));
     Optional<OwnerStore> owners =
         Optional.of(
             recording("owners", OwnerStore.class, new MemoryOwners("shop", writers, claims)));
@@ -244,6 +246,7 @@ class PipelineStartTest {
         SinkParts.NONE
             .withListing(recording("sink", CollectionListing.class, CollectionListing.of(Set::of)))
             .withEmptinessCheck(recording("sink", EmptinessCheck.class, _ -> Map.of()))
+            .withExclusivity(recording("sink", Exclusivity.class, _ -> {}))
             .withSeizing(recording("sink", Seizing.class, (_, _) -> Set.of()));
     return stub(
         "sink",
@@ -261,7 +264,6 @@ class PipelineStartTest {
             "filledTables",
             Map.of()),
         Sink.class,
-        ExclusiveSink.class,
         OwningSink.class);
   }
 

@@ -9,7 +9,6 @@ import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
-import dev.millrace.owner.ExclusiveTarget;
 import dev.millrace.owner.Namesakes;
 import dev.millrace.owner.Origin;
 import dev.millrace.owner.Writer;
@@ -86,7 +85,7 @@ record RemovedPipeline(
    */
   void refuseOtherPipeline(Removal removal, Inventory inventory) {
     if (hasTarget
-        && pipeline.target() instanceof ExclusiveTarget
+        && pipeline.target().traits().exclusive().isPresent()
         && !inventory.tables().isEmpty()) {
       new OwnerCheck(new Wiring(config), pipeline).refuseOtherPipeline();
     }

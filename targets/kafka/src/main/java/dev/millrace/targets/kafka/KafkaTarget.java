@@ -11,7 +11,6 @@ import dev.millrace.model.Finding;
 import dev.millrace.model.LastingSetting;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
-import dev.millrace.owner.ExclusiveTarget;
 import dev.millrace.removal.internal.RemovableTarget;
 import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.settings.Secret;
@@ -48,7 +47,7 @@ record KafkaTarget(
     int replicas,
     MisfitPolicy misfits,
     Map<String, Secret> properties)
-    implements ExclusiveTarget, KafkaSettings, TransactionalTarget, RemovableTarget {
+    implements KafkaSettings, TransactionalTarget, RemovableTarget {
 
   KafkaTarget {
     servers = List.copyOf(servers);

@@ -15,11 +15,11 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
-import dev.millrace.owner.ExclusiveSink;
 import dev.millrace.owner.PipelineIdentity;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Parcel;
+import dev.millrace.sink.parts.Exclusivity;
 import dev.millrace.sink.parts.Rejections;
 import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.sink.parts.WarmUp;
@@ -78,7 +78,7 @@ import org.slf4j.LoggerFactory;
  * <p>The sink never reconnects. It fails if the outcome of a write is unknown, and the next start
  * reads the position from the stream.
  */
-public final class JetStreamSink implements Sink, ExclusiveSink, Rejections, WarmUp {
+public final class JetStreamSink implements Sink, Exclusivity, Rejections, WarmUp {
   private static final Logger LOG = LoggerFactory.getLogger(JetStreamSink.class);
 
   private final NatsTarget config;
@@ -91,7 +91,7 @@ public final class JetStreamSink implements Sink, ExclusiveSink, Rejections, War
   private final RetriedDocuments retries = new RetriedDocuments();
   private final AtomicLong bytesAtLastCheck = new AtomicLong();
   private final LongSupplier nanoClock;
-  private Optional<PipelineIdentity> identity = Optional.empty();
+  private final Optional<PipelineIdentity> identity;
   private @Nullable Writers writers;
 
   /**
@@ -111,6 +111,7 @@ public final class JetStreamSink implements Sink, ExclusiveSink, Rejections, War
     this.nanoClock = nanoClock;
     this.config = config;
     this.pipeline = context.pipeline();
+    this.identity = context.identity();
     this.session = config.connect("millrace " + pipeline, context.escalation());
     this.admin = new StreamAdmin(session, config.neededSubjects());
     this.running = new RunningPipelines(session);
@@ -145,11 +146,6 @@ public final class JetStreamSink implements Sink, ExclusiveSink, Rejections, War
   private boolean isMakingProgress() {
     long bytes = session.bytesReceived();
     return bytesAtLastCheck.getAndSet(bytes) != bytes;
-  }
-
-  @Override
-  public void identify(PipelineIdentity self) {
-    identity = Optional.of(self);
   }
 
   @Override
@@ -309,7 +305,8 @@ public final class JetStreamSink implements Sink, ExclusiveSink, Rejections, War
     return SinkParts.NONE
         .withRejections(this)
         .withProgressCheck(this::isMakingProgress)
-        .withWarmUp(this);
+        .withWarmUp(this)
+        .withExclusivity(this);
   }
 
   @Override

@@ -8,7 +8,6 @@ import dev.millrace.json.JsonMode;
 import dev.millrace.model.Finding;
 import dev.millrace.model.LastingSetting;
 import dev.millrace.model.Probe;
-import dev.millrace.owner.ExclusiveTarget;
 import dev.millrace.removal.internal.RemovableTarget;
 import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.settings.Secret;
@@ -56,7 +55,7 @@ public record NatsTarget(
     boolean expectsReplicas,
     String domain,
     MessageKinds kinds)
-    implements Target, ExclusiveTarget, RemovableTarget {
+    implements Target, RemovableTarget {
   /**
    * Creates a target that checks the replicas of an existing stream only if {@code replicas} is not
    * 1.

@@ -15,7 +15,6 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Reason;
 import dev.millrace.model.Term;
-import dev.millrace.owner.ExclusiveSink;
 import dev.millrace.owner.PipelineIdentity;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.SinkTraits;
@@ -26,6 +25,7 @@ import dev.millrace.sink.internal.Escalation;
 import dev.millrace.sink.internal.Suspensions;
 import dev.millrace.sink.internal.sweep.SweepCheck;
 import dev.millrace.sink.parts.CollectionListing;
+import dev.millrace.sink.parts.Exclusivity;
 import dev.millrace.sink.parts.Rejections;
 import dev.millrace.sink.parts.Seizing;
 import dev.millrace.sink.parts.SinkParts;
@@ -80,8 +80,7 @@ import org.slf4j.LoggerFactory;
  * <p>If the outcome of a write is unknown, the engine closes the sink. The next start reads the
  * state, which shows whether the last transaction was committed.
  */
-public final class KafkaSink
-    implements Sink, Seizing, ExclusiveSink, Rejections, WarmUp, Suspending {
+public final class KafkaSink implements Sink, Seizing, Exclusivity, Rejections, WarmUp, Suspending {
 
   private static final Logger LOG = LoggerFactory.getLogger(KafkaSink.class);
 
@@ -97,13 +96,13 @@ public final class KafkaSink
   private final OtherPipelines others;
   private final TopicWarnings warnings;
   private final SweepCheck sweepCheck;
+  private final Optional<PipelineIdentity> identity;
   private final WriteTimeouts timeouts;
   private volatile Optional<Future<?>> inFlight = Optional.empty();
   private volatile boolean closed;
 
   private volatile @Nullable Producer<byte[], byte[]> producer;
   private volatile @Nullable WriterState writerState;
-  private @Nullable PipelineIdentity identity;
 
   /** Checks in the background whether topics were deleted or changed. */
   private @Nullable TopicWatch watch;
@@ -146,6 +145,7 @@ public final class KafkaSink
     Escalation escalation = context.escalation();
     this.config = config;
     this.sweepCheck = context.sweeps();
+    this.identity = context.identity();
     this.timeouts = new WriteTimeouts(escalation);
     this.clients = new Clients(config, "millrace-" + pipeline);
     this.converter =
@@ -166,13 +166,8 @@ public final class KafkaSink
   }
 
   @Override
-  public void identify(PipelineIdentity pipeline) {
-    identity = pipeline;
-  }
-
-  @Override
   public void refuseOtherPipeline(CheckpointStore store) {
-    PipelineIdentity self = Objects.requireNonNull(identity);
+    PipelineIdentity self = identity.orElseThrow();
     Checkpoint found = peekAtState().checkpoint().orElse(null);
     if (found == null || self.hasSettingsOf(found)) {
       return;
@@ -366,7 +361,8 @@ public final class KafkaSink
         .withSuspending(this)
         .withProgressCheck(this::isMakingProgress)
         .withWarmUp(this)
-        .withSeizing(this);
+        .withSeizing(this)
+        .withExclusivity(this);
   }
 
   /**
