@@ -8,8 +8,6 @@ import dev.millrace.checkpoint.internal.AdoptingStore;
 import dev.millrace.checkpoint.internal.scope.PrivateFingerprints;
 import dev.millrace.model.Batch;
 import dev.millrace.owner.Origin;
-import dev.millrace.owner.OwningSink;
-import dev.millrace.sink.Sink;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
@@ -60,8 +58,7 @@ public final class Forwarding<T> {
           SourceOpener.class, List.of(Origin.Known.class),
           CopySource.class, List.of(Leeway.InSource.class),
           Batch.class, List.of(ViewProgress.InBatch.class),
-          CheckpointStore.class, List.of(AuditStore.class, AdoptingStore.class),
-          Sink.class, List.of(OwningSink.class));
+          CheckpointStore.class, List.of(AuditStore.class, AdoptingStore.class));
 
   private final Class<T> type;
   private final Function<T, ? extends T> wrap;

@@ -4,10 +4,6 @@ import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
-import dev.millrace.owner.FilledTable;
-import dev.millrace.owner.OwnerStore;
-import dev.millrace.owner.OwningSink;
-import dev.millrace.owner.TableGuard;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Delivery;
@@ -22,7 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** A sink with {@link Hooks} in it. */
-record HookedSink(Hooks hooks, Sink inner) implements Sink, OwningSink {
+record HookedSink(Hooks hooks, Sink inner) implements Sink {
   @Override
   public Optional<Checkpoint> fence(Term term, Optional<Checkpoint> stored) {
     hooks.aliveOrThrow();
@@ -137,21 +133,5 @@ record HookedSink(Hooks hooks, Sink inner) implements Sink, OwningSink {
         return durable;
       };
     }
-  }
-
-  @Override
-  public Optional<OwnerStore> owners() {
-    return inner instanceof OwningSink it ? it.owners() : Optional.empty();
-  }
-
-  @Override
-  public Map<Namespace, FilledTable> filledTables(
-      Set<Namespace> collections, boolean includesRecorded) {
-    return ((OwningSink) inner).filledTables(collections, includesRecorded);
-  }
-
-  @Override
-  public void guardWith(TableGuard guard) {
-    ((OwningSink) inner).guardWith(guard);
   }
 }

@@ -6,9 +6,9 @@ import dev.millrace.owner.OccupiedTables;
 import dev.millrace.owner.OwnSource;
 import dev.millrace.owner.OwnerStore;
 import dev.millrace.owner.Ownership;
-import dev.millrace.owner.OwningSink;
 import dev.millrace.owner.Writer;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.parts.Owning;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -19,8 +19,8 @@ public final class Guards {
   private Guards() {}
 
   public static Ownership register(Sink sink) {
-    OwningSink owning = (OwningSink) sink;
-    OwnerStore store = owning.owners().orElseThrow();
+    Owning owning = sink.parts().owning().orElseThrow();
+    OwnerStore store = owning.owners();
     Ownership ownership =
         new Ownership(
             store,

@@ -14,7 +14,6 @@ import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.owner.FilledTable;
-import dev.millrace.owner.OwnerStore;
 import dev.millrace.owner.Owners;
 import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Delivery;
@@ -29,6 +28,7 @@ import dev.millrace.table.TableParcel;
 import dev.millrace.table.TableStep;
 import dev.millrace.targets.SinkContext;
 import dev.millrace.writer.batch.Bookkeeping;
+import dev.millrace.writer.batch.GuardedOwners;
 import dev.millrace.writer.batch.TableWriter;
 import dev.millrace.writer.batch.WritingThread;
 import dev.millrace.writer.internal.ThreadBoundOwners;
@@ -65,6 +65,7 @@ final class StorageSink extends TableWriter implements ColumnCounts {
   private final SinkTraits traits;
   private final ProgressCheck progressCheck;
   private final WritingThread thread;
+  private final GuardedOwners owning;
   private final RetriedDocuments retries = new RetriedDocuments();
   private final JsonBuffer json = new JsonBuffer();
   private final StorageCalls calls;
@@ -98,6 +99,11 @@ final class StorageSink extends TableWriter implements ColumnCounts {
             LogContext.singleThread("millrace-" + context.pipeline() + "-tables"),
             storage.name(),
             calls::closedError);
+    this.owning =
+        new GuardedOwners(
+            new ThreadBoundOwners(tables.ownerStore(), thread),
+            this::filledTables,
+            /* isReadableBeforeFence= */ true);
   }
 
   @Override
@@ -105,20 +111,9 @@ final class StorageSink extends TableWriter implements ColumnCounts {
     return tables.books();
   }
 
-  @Override
-  public Map<Namespace, FilledTable> filledTables(
+  private Map<Namespace, FilledTable> filledTables(
       Set<Namespace> sources, boolean includesRecorded) {
     return thread.call(() -> tables.existingRows().filledTables(sources, includesRecorded));
-  }
-
-  @Override
-  public Optional<OwnerStore> owners() {
-    return Optional.of(new ThreadBoundOwners(tables.ownerStore(), thread));
-  }
-
-  @Override
-  public Optional<OwnerStore> ownersBeforeFence() {
-    return owners();
   }
 
   /**
@@ -175,7 +170,8 @@ final class StorageSink extends TableWriter implements ColumnCounts {
         .withEmptinessCheck(this::areEmpty)
         .withColumnCounts(this)
         .withTableTimes(tables.times::shares)
-        .withProgressCheck(progressCheck);
+        .withProgressCheck(progressCheck)
+        .withOwning(owning);
   }
 
   private Set<Namespace> collections() {
@@ -231,7 +227,7 @@ final class StorageSink extends TableWriter implements ColumnCounts {
                     "the pipeline was not taken over before the first write")));
     return thread.start(() -> {
       // sweepCheck() must agree before the rows that a snapshot did not find are deleted.
-      tables.writeBatch(steps, withDataId, sweepCheck(), guard());
+      tables.writeBatch(steps, withDataId, sweepCheck(), owning.guard());
       return withDataId;
     })
         ::get;

@@ -125,6 +125,14 @@ public final class SinkParts {
     return new SinkParts(parts.with(Exclusivity.class, part));
   }
 
+  public Optional<Owning> owning() {
+    return parts.find(Owning.class);
+  }
+
+  public SinkParts withOwning(Owning part) {
+    return new SinkParts(parts.with(Owning.class, part));
+  }
+
   /** The interfaces of the parts that are present. */
   public Set<Class<?>> types() {
     return parts.types();

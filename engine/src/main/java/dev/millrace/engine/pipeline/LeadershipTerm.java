@@ -13,7 +13,6 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Term;
-import dev.millrace.owner.OwningSink;
 import dev.millrace.owner.PipelineIdentity;
 import dev.millrace.owner.Run;
 import dev.millrace.sink.Sink;
@@ -182,7 +181,7 @@ final class LeadershipTerm {
       throw startInNewTerm("the target lacks batches that it had confirmed");
     }
     fenced = true;
-    boolean hasOwners = sink instanceof OwningSink it && it.owners().isPresent();
+    boolean hasOwners = sink.parts().owning().isPresent();
     stops.noteStart(
         new StopWriter.Taken(
             begun.term(), Optional.of(run.id()).filter(any -> hasOwners), stored.isPresent()));

@@ -16,11 +16,12 @@ import dev.millrace.owner.OwnSource;
 import dev.millrace.owner.OwnerStore;
 import dev.millrace.owner.Owners;
 import dev.millrace.owner.Ownership;
-import dev.millrace.owner.OwningSink;
 import dev.millrace.owner.PipelineIdentity;
 import dev.millrace.owner.Writer;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.parts.Owning;
 import dev.millrace.sink.parts.Seizing;
+import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.source.CopyPlan.Overwrite;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
@@ -40,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>The target of a sink with {@link Exclusivity} belongs to one pipeline as a whole.
- *   <li>That of an {@link OwningSink} records an owner for each table.
+ *   <li>That of a sink with {@link Owning} records an owner for each table.
  *   <li>A sink with {@link Seizing} takes over rows with {@code --overwrite}, and records no
  *       owners.
  * </ul>
@@ -48,7 +49,7 @@ import org.jspecify.annotations.Nullable;
 final class StartOwners {
   private final PipelinePlan plan;
   private final LeadershipTerm leadershipTerm;
-  private final Sink sink;
+  private final SinkParts parts;
 
   /** Null without {@code --overwrite}, or if an earlier start has applied it. */
   private final @Nullable Overwrite overwrite;
@@ -90,7 +91,7 @@ final class StartOwners {
   StartOwners(PipelinePlan plan, LeadershipTerm leadershipTerm, Sink sink) {
     this.plan = plan;
     this.leadershipTerm = leadershipTerm;
-    this.sink = sink;
+    this.parts = sink.parts();
     this.overwrite = pendingOverwrite(plan, leadershipTerm);
   }
 
@@ -115,7 +116,7 @@ final class StartOwners {
    */
   void refuseOtherPipelineBeforeTerm(CheckpointStore store) {
     if (!overwrites()) {
-      sink.parts().exclusivity().ifPresent(it -> leadershipTerm.refuseOtherPipeline(it, store));
+      parts.exclusivity().ifPresent(it -> leadershipTerm.refuseOtherPipeline(it, store));
     }
   }
 
@@ -124,7 +125,8 @@ final class StartOwners {
    * its own source, the new one would otherwise raise the target's term, which stops the owner.
    */
   void refuseNamesakeBeforeFence() {
-    OwnerStore store = sink instanceof OwningSink it ? it.ownersBeforeFence().orElse(null) : null;
+    OwnerStore store =
+        parts.owning().filter(Owning::isReadableBeforeFence).map(Owning::owners).orElse(null);
     if (store == null
         || overwrites()
         || store.read().writers().stream()
@@ -143,7 +145,7 @@ final class StartOwners {
    * sink with {@link Seizing} already takes over its rows here.
    */
   Settlement settle(OpenedSource source) {
-    Optional<OwnerStore> store = sink instanceof OwningSink it ? it.owners() : Optional.empty();
+    Optional<OwnerStore> store = parts.owning().map(Owning::owners);
     Settlement ofTables =
         store.isPresent()
             ? settleTables(register(store.get(), source), source.progress())
@@ -199,12 +201,12 @@ final class StartOwners {
   }
 
   private OccupiedTables occupiedTables(Ownership ownership, CopyState progress) {
-    OwningSink owning = (OwningSink) sink;
+    Owning owning = parts.owning().orElseThrow();
     return new OccupiedTables(
         ownership,
         owning,
         progress,
-        sink.parts().suspended().keySet(),
+        parts.suspended().keySet(),
         plan.sink().target()::keepsHistoryOf);
   }
 
@@ -256,7 +258,7 @@ final class StartOwners {
    */
   private Settlement seizeRows(Settlement before, @Nullable CopySource reader) {
     Overwrite request = before.overwrite();
-    Seizing seizing = sink.parts().seizing().orElse(null);
+    Seizing seizing = parts.seizing().orElse(null);
     if (request == null || reader == null || seizing == null) {
       return before;
     }
@@ -290,8 +292,8 @@ final class StartOwners {
           ownership.seize(settled.seizure().all());
           OccupiedTables occupied = occupiedTables(ownership, snapshots);
           ownership.inherit(snapshots, occupied);
-          ownership.findOutdated(snapshots, sink.parts()::collections);
-          ((OwningSink) sink).guardWith(ownership.guard(occupied));
+          ownership.findOutdated(snapshots, parts::collections);
+          parts.owning().orElseThrow().guardWith(ownership.guard(occupied));
         });
     return settled.ownership();
   }

@@ -12,9 +12,9 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Term;
 import dev.millrace.owner.OwnerStore;
-import dev.millrace.owner.OwningSink;
 import dev.millrace.owner.PipelineIdentity;
 import dev.millrace.owner.Writer;
+import dev.millrace.sink.parts.Owning;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -193,8 +193,12 @@ public final class StopWriter {
   }
 
   private void withOwnRecord(LimitedWrite write, BiConsumer<OwnerStore, Writer> change) {
-    if (mayHaveOwners && write.openSink() instanceof OwningSink sink) {
-      sink.owners()
+    if (mayHaveOwners) {
+      write
+          .openSink()
+          .parts()
+          .owning()
+          .map(Owning::owners)
           .ifPresent(owners ->
               owners.read().writers().stream()
                   .filter(it -> it.pipeline().equals(owners.pipeline()))

@@ -19,7 +19,6 @@ import dev.millrace.model.Term;
 import dev.millrace.owner.Claim;
 import dev.millrace.owner.MemoryOwners;
 import dev.millrace.owner.OwnerStore;
-import dev.millrace.owner.OwningSink;
 import dev.millrace.owner.Run;
 import dev.millrace.owner.Writer;
 import dev.millrace.sink.Sink;
@@ -27,6 +26,7 @@ import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.parts.CollectionListing;
 import dev.millrace.sink.parts.EmptinessCheck;
 import dev.millrace.sink.parts.Exclusivity;
+import dev.millrace.sink.parts.Owning;
 import dev.millrace.sink.parts.Seizing;
 import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.source.CopyPlan;
@@ -50,7 +50,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -239,13 +238,18 @@ class PipelineStartTest {
   /** No real sink has all three kinds of ownership. */
   private Sink sink(SinkContext context) {
     context.identity().ifPresent(_ -> requests.add("sink.identify"));
-    Optional<OwnerStore> owners =
-        Optional.of(
-            recording("owners", OwnerStore.class, new MemoryOwners("shop", writers, claims)));
+    OwnerStore owners =
+        recording("owners", OwnerStore.class, new MemoryOwners("shop", writers, claims));
+    Owning owning =
+        stub(
+            "sink",
+            Map.of("owners", owners, "isReadableBeforeFence", true, "filledTables", Map.of()),
+            Owning.class);
     SinkParts parts =
         SinkParts.NONE
             .withListing(recording("sink", CollectionListing.class, CollectionListing.of(Set::of)))
             .withEmptinessCheck(recording("sink", EmptinessCheck.class, _ -> Map.of()))
+            .withOwning(owning)
             .withExclusivity(recording("sink", Exclusivity.class, _ -> {}))
             .withSeizing(recording("sink", Seizing.class, (_, _) -> Set.of()));
     return stub(
@@ -256,35 +260,28 @@ class PipelineStartTest {
             "traits",
             SinkTraits.NONE.with(KEEPS_CHECKPOINT, MOVES_RENAMED),
             "parts",
-            parts,
-            "owners",
-            owners,
-            "ownersBeforeFence",
-            owners,
-            "filledTables",
-            Map.of()),
-        Sink.class,
-        OwningSink.class);
+            parts),
+        Sink.class);
   }
 
-  private <T> T stub(String name, Map<String, Object> answers, Class<T> type, Class<?>... sides) {
+  private <T> T stub(String name, Map<String, Object> answers, Class<T> type) {
     InvocationHandler answering =
         (proxy, method, arguments) ->
             method.isDefault() && !answers.containsKey(method.getName())
                 ? InvocationHandler.invokeDefault(proxy, method, arguments)
                 : answers.get(method.getName());
-    return proxy(name, answering, type, sides);
+    return proxy(name, answering, type);
   }
 
   private <T> T recording(String name, Class<T> type, T real) {
     return proxy(name, (proxy, method, arguments) -> method.invoke(real, arguments), type);
   }
 
-  private <T> T proxy(String name, InvocationHandler next, Class<T> type, Class<?>... sides) {
+  private <T> T proxy(String name, InvocationHandler next, Class<T> type) {
     return type.cast(
         Proxy.newProxyInstance(
             type.getClassLoader(),
-            Stream.concat(Stream.of(type), Stream.of(sides)).toArray(Class<?>[]::new),
+            new Class<?>[] {type},
             (proxy, method, arguments) -> {
               if (REQUESTS.contains(method.getName())) {
                 requests.add(name + "." + method.getName());

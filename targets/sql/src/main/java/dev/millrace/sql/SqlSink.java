@@ -19,7 +19,6 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.model.Term;
 import dev.millrace.owner.FilledTable;
-import dev.millrace.owner.OwnerStore;
 import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
@@ -53,6 +52,7 @@ import dev.millrace.table.TableParcel;
 import dev.millrace.table.TableStep;
 import dev.millrace.targets.SinkContext;
 import dev.millrace.writer.batch.Bookkeeping;
+import dev.millrace.writer.batch.GuardedOwners;
 import dev.millrace.writer.batch.TableWriter;
 import dev.millrace.writer.batch.WritingThread;
 import dev.millrace.writer.columns.Layout;
@@ -102,6 +102,7 @@ public final class SqlSink extends TableWriter implements TableConstraints, Colu
   private final Function<RawValue, String> key;
   private final StateTable state;
   private final SqlOwnerStore owners;
+  private final GuardedOwners owning;
 
   /** Records in {@code millrace_commits} the cluster time at which the tables equal the source. */
   private final CommitTable commits;
@@ -164,6 +165,7 @@ public final class SqlSink extends TableWriter implements TableConstraints, Colu
         new FreshnessTable(database.dialect(), pipeline, suspended, InstantSource.system());
     this.state = new StateTable(database.dialect(), pipeline);
     this.owners = new SqlOwnerStore(database, config.name(), pipeline);
+    this.owning = new GuardedOwners(owners, this::filledTables, /* isReadableBeforeFence= */ false);
     this.writer =
         new WritingThread(
             LogContext.singleThread("millrace-" + pipeline + "-sql"),
@@ -177,15 +179,9 @@ public final class SqlSink extends TableWriter implements TableConstraints, Colu
     return new Bookkeeping<>(suspended, deadLetters, commits);
   }
 
-  @Override
-  public Map<Namespace, FilledTable> filledTables(
+  private Map<Namespace, FilledTable> filledTables(
       Set<Namespace> sources, boolean includesRecorded) {
     return new ExistingRows(database, config.name()).filledTables(sources, includesRecorded);
-  }
-
-  @Override
-  public Optional<OwnerStore> owners() {
-    return Optional.of(owners);
   }
 
   private TableParcel.Form form(Layout layout) {
@@ -265,7 +261,8 @@ public final class SqlSink extends TableWriter implements TableConstraints, Colu
         .withColumnCounts(this)
         .withPostponing(this::postponedChanges)
         .withTableTimes(times::shares)
-        .withProgressCheck(database::isMakingProgress);
+        .withProgressCheck(database::isMakingProgress)
+        .withOwning(owning);
   }
 
   /**
@@ -385,18 +382,18 @@ public final class SqlSink extends TableWriter implements TableConstraints, Colu
             suspended,
             recovery,
             sweepCheck(),
-            guard(),
+            owning.guard(),
             times);
     return writer.start(() -> {
-      List<TableStep> admitted = recovery.repeating(() -> guard().admit(steps, through));
+      List<TableStep> admitted = recovery.repeating(() -> owning.guard().admit(steps, through));
       reviewInherited(through);
-      freshness.streamsTo(guard().claimed());
+      freshness.streamsTo(owning.guard().claimed());
       BatchWrite batch =
           new BatchWrite(parts, state, owners, freshness, batchChain, admitted, through);
       readAhead.beforeWrite();
       Checkpoint stored = recovery.repeatingBatch(changes, batch::write);
       readAhead.afterCommit();
-      guard().committed();
+      owning.guard().committed();
       // Run postponed changes of tables outside the retry above: the batch is committed, and must
       // not be written again if they fail.
       postponed.ifPresent(it -> it.afterBatch(stored));
@@ -406,7 +403,7 @@ public final class SqlSink extends TableWriter implements TableConstraints, Colu
   }
 
   private void reviewInherited(Checkpoint through) {
-    Set<Namespace> inherited = guard().inherited();
+    Set<Namespace> inherited = owning.guard().inherited();
     if (!inherited.isEmpty()) {
       recovery.repeating(() ->
           database.write(

@@ -6,10 +6,6 @@ import static dev.millrace.sink.SinkTraits.Flag.SWEEPS;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Reason;
-import dev.millrace.owner.FilledTable;
-import dev.millrace.owner.OwnerStore;
-import dev.millrace.owner.OwningSink;
-import dev.millrace.owner.TableGuard;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.internal.sweep.SweepCheck;
@@ -19,7 +15,6 @@ import dev.millrace.sink.parts.Suspending;
 import dev.millrace.table.TableOptions;
 import dev.millrace.targets.SinkContext;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -28,13 +23,12 @@ import java.util.Set;
  * fence}, which takes the pipeline over from a former leader, and passes each batch to {@link
  * BatchSteps}.
  */
-public abstract class TableWriter implements Sink, OwningSink, Rejections, Suspending {
+public abstract class TableWriter implements Sink, Rejections, Suspending {
   /** What {@link BatchSteps} does for every subclass. */
   protected static final SinkTraits OF_TABLES = SinkTraits.NONE.with(SWEEPS, HANDLES_KEPT_ROWS);
 
   private final TableOptions options;
   private final SweepCheck sweepCheck;
-  private volatile TableGuard guard = TableGuard.NONE;
 
   protected TableWriter(TableOptions options, SinkContext context) {
     this.options = options;
@@ -58,28 +52,6 @@ public abstract class TableWriter implements Sink, OwningSink, Rejections, Suspe
    */
   protected final SweepCheck sweepCheck() {
     return sweepCheck;
-  }
-
-  @Override
-  public Optional<OwnerStore> owners() {
-    return Optional.empty();
-  }
-
-  /** A sink that has {@link #owners} must override this. */
-  @Override
-  public Map<Namespace, FilledTable> filledTables(
-      Set<Namespace> collections, boolean includesRecorded) {
-    throw new UnsupportedOperationException("this sink records no owners");
-  }
-
-  @Override
-  public final void guardWith(TableGuard next) {
-    guard = next;
-  }
-
-  /** Returns the guard that admits the steps of each batch. */
-  protected final TableGuard guard() {
-    return guard;
   }
 
   @Override

@@ -13,7 +13,6 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.owner.FilledTable;
-import dev.millrace.owner.OwnerStore;
 import dev.millrace.owner.Owners;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.SinkTraits;
@@ -51,6 +50,7 @@ import dev.millrace.targets.mongodb.writing.PartTransaction.Components;
 import dev.millrace.targets.mongodb.writing.SinkCalls;
 import dev.millrace.targets.mongodb.writing.TargetCollections;
 import dev.millrace.writer.batch.Bookkeeping;
+import dev.millrace.writer.batch.GuardedOwners;
 import dev.millrace.writer.batch.TableWriter;
 import java.util.List;
 import java.util.Map;
@@ -83,6 +83,7 @@ final class MongoSink extends TableWriter implements CollectionListing {
   private final Secret sourceUri;
   private final StateDocument state;
   private final MongoOwnerStore owners;
+  private final GuardedOwners owning;
 
   /** Replicates indexes and collection options; empty if the settings ask for neither. */
   private final Optional<SinkDefinitions> definitions;
@@ -175,22 +176,17 @@ final class MongoSink extends TableWriter implements CollectionListing {
         () -> config.wayBackOf().map(new WayBackStart(target, config, pipeline, state)::after);
     this.calls = new SinkCalls(target, "millrace-" + pipeline + "-mongodb");
     this.owners = new MongoOwnerStore(target, config, state, written, calls::call);
+    this.owning = new GuardedOwners(owners, this::filledTables, /* isReadableBeforeFence= */ false);
     this.existing =
         new ExistingDocuments(
             collections, written, new MongoOwnerStore(target, config, pipeline), errors);
   }
 
-  @Override
-  public Map<Namespace, FilledTable> filledTables(
+  private Map<Namespace, FilledTable> filledTables(
       Set<Namespace> sources, boolean includesRecorded) {
     return calls.call(
         "looking for existing documents in",
         () -> existing.filledTables(sources, includesRecorded));
-  }
-
-  @Override
-  public Optional<OwnerStore> owners() {
-    return Optional.of(owners);
   }
 
   /** The records of suspended collections, dead letters and commit points. */
@@ -311,7 +307,8 @@ final class MongoSink extends TableWriter implements CollectionListing {
     return bookkeepingParts()
         .withListing(this)
         .withEmptinessCheck(this::areEmpty)
-        .withProgressCheck(target::takeProgress);
+        .withProgressCheck(target::takeProgress)
+        .withOwning(owning);
   }
 
   /** Returns the source names that map to an existing target collection. */
@@ -403,11 +400,11 @@ final class MongoSink extends TableWriter implements CollectionListing {
     definitions.ifPresent(it -> it.rememberCreateOptions(part.created()));
     Optional<BatchChain.Link> link = partCheckpoint.map(state.batches()::next);
     PartTransaction transaction =
-        PartTransaction.admitted(components, part, link, batchCheckpoint, guard());
+        PartTransaction.admitted(components, part, link, batchCheckpoint, owning.guard());
     transaction.write();
     link.ifPresent(state.batches()::committed);
     steps.finish(transaction.steps(), Optional.of(batchCheckpoint), sweepCheck());
-    guard().committed();
+    owning.guard().committed();
     return link.map(BatchChain.Link::checkpoint);
   }
 
