@@ -4,7 +4,6 @@ import static dev.millrace.targets.TargetTraits.Flag.APPLIES_UPDATES;
 import static dev.millrace.targets.TargetTraits.Flag.NEEDS_DOCUMENTS;
 import static dev.millrace.targets.TargetTraits.Flag.TAKES_ONE_COLLECTION;
 
-import dev.millrace.checkpoint.internal.PositionKeeper;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.model.Position;
@@ -254,7 +253,7 @@ final class PipelineReader {
 
   private CheckpointConfig checkpoint(SourceConfig source, Target target) {
     if (!section.has("checkpoint")) {
-      return target.storesPosition()
+      return target.parts().positions().isPresent()
           ? new CheckpointConfig.InSink()
           : inSource(source, Optional.empty(), Optional.empty());
     }
@@ -267,9 +266,7 @@ final class PipelineReader {
               .value("checkpoint", text -> word(text, source), CHECKPOINT)
               .orElseGet(() -> inSource(source, Optional.empty(), Optional.empty()));
     }
-    if (checkpoint instanceof CheckpointConfig.InSink
-        && !target.storesPosition()
-        && !(target instanceof PositionKeeper)) {
+    if (checkpoint instanceof CheckpointConfig.InSink && target.parts().anyPositions().isEmpty()) {
       section.fault(
           "checkpoint",
           "sink",
@@ -304,7 +301,7 @@ final class PipelineReader {
                   at.required("file", Values::path, Values.PATH).orElse(Path.of("")));
           case "sink" ->
               new CheckpointConfig.InSink(
-                  target instanceof PositionKeeper
+                  target.parts().positionKeeper().isPresent()
                       ? at.value("earlier_file", Values::path, Values.PATH)
                       : Optional.empty());
           case "source" ->

@@ -10,6 +10,7 @@ import dev.millrace.settings.Setting;
 import dev.millrace.sink.Sink;
 import dev.millrace.targets.Target;
 import dev.millrace.targets.TargetContext;
+import dev.millrace.targets.TargetParts;
 import dev.millrace.targets.TargetTraits;
 import dev.millrace.targets.TargetType;
 import dev.millrace.targets.TargetTypes;
@@ -35,12 +36,18 @@ final class TargetReader {
 
     @Override
     public Sink open(String pipeline) {
-      throw new IllegalStateException("a configuration with errors is in use");
+      throw inUse();
     }
 
     @Override
-    public boolean storesPosition() {
-      return true;
+    public TargetParts parts() {
+      return TargetParts.NONE.withPositions(_ -> {
+        throw inUse();
+      });
+    }
+
+    private static IllegalStateException inUse() {
+      return new IllegalStateException("a configuration with errors is in use");
     }
 
     @Override

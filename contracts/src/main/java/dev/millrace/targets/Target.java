@@ -63,6 +63,11 @@ public interface Target extends TargetDefaults {
     return TargetTraits.USUAL;
   }
 
+  /** Returns the target's optional abilities. Must not contact a server. */
+  default TargetParts parts() {
+    return TargetParts.NONE;
+  }
+
   /**
    * A place that only one pipeline may write to.
    *

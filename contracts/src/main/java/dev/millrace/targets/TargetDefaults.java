@@ -1,8 +1,5 @@
 package dev.millrace.targets;
 
-import dev.millrace.checkpoint.CheckpointStore;
-import dev.millrace.deadletters.DeadLetterStore;
-import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
@@ -48,26 +45,6 @@ public interface TargetDefaults {
         : collections.stream()
             .filter(it -> !recorded.contains(it))
             .collect(Collectors.toMap(it -> it, Namespace::toString));
-  }
-
-  /** See {@link TransactionalTarget}. */
-  default boolean storesPosition() {
-    return false;
-  }
-
-  /** See {@link TransactionalTarget}. */
-  default CheckpointStore positions(String pipeline) {
-    throw Failure.fatal(
-        "MR-CONFIG",
-        "`checkpoint: sink` requires a target that stores documents and resume position together");
-  }
-
-  /**
-   * Opens the dead letters of a pipeline, which users list and replay; empty if this configuration
-   * stores none.
-   */
-  default Optional<DeadLetterStore> deadLetters(String pipeline) {
-    return Optional.empty();
   }
 
   /**

@@ -5,7 +5,6 @@ import static dev.millrace.targets.TargetTraits.Flag.SOFT_DELETES;
 
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.internal.MovedStore;
-import dev.millrace.checkpoint.internal.PositionKeeper;
 import dev.millrace.checkpoint.internal.scope.RecordedPrivateFields;
 import dev.millrace.checkpoint.internal.scope.StoredScope;
 import dev.millrace.checkpoint.mongo.MongoCheckpointStore;
@@ -62,6 +61,7 @@ import dev.millrace.table.internal.rules.ColumnSettings;
 import dev.millrace.targets.PositionFile;
 import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.SinkOpener;
+import dev.millrace.targets.TargetParts;
 import dev.millrace.targets.TargetTraits;
 import dev.millrace.views.ViewOpener;
 import java.nio.file.Files;
@@ -406,11 +406,19 @@ public final class Wiring {
 
   private static CheckpointStore storeInTarget(
       PipelineConfig pipeline, Optional<Path> earlierFile) {
-    return earlierFile.isPresent() && pipeline.target() instanceof PositionKeeper target
-        ? new MovedStore(
-            target.positions(pipeline.name()),
-            PositionFile.format().open(earlierFile.get(), pipeline.name()))
-        : pipeline.target().positions(pipeline.name());
+    TargetParts parts = pipeline.target().parts();
+    if (earlierFile.isPresent() && parts.positionKeeper().isPresent()) {
+      return new MovedStore(
+          parts.positionKeeper().get().open(pipeline.name()),
+          PositionFile.format().open(earlierFile.get(), pipeline.name()));
+    }
+    return parts
+        .anyPositions()
+        .orElseThrow(() ->
+            Failure.fatal(
+                "MR-CONFIG",
+                "`checkpoint: sink` requires a target that stores documents and resume position together"))
+        .open(pipeline.name());
   }
 
   public DeclaredTypes schemaTypes(PipelineConfig pipeline) {
@@ -445,7 +453,8 @@ public final class Wiring {
   /** Opens the pipeline's dead letter store; empty if the target stores no dead letters. */
   public Optional<DeadLetterStore> lettersIfAny(PipelineConfig pipeline) {
     return MongoFailures.opened(
-        "the dead letters", () -> pipeline.target().deadLetters(pipeline.name()));
+        "the dead letters",
+        () -> pipeline.target().parts().deadLetters().map(it -> it.open(pipeline.name())));
   }
 
   /** Opens the target's tables for reading, to compare them with the source. */

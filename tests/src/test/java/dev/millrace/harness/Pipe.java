@@ -325,8 +325,8 @@ public final class Pipe implements AutoCloseable {
   private CheckpointStore store() {
     return switch (target) {
       case SQLITE -> new SqlitePositionFile().open(file, "copy");
-      case POSTGRES -> postgres().positions("copy");
-      case MONGODB -> mongo().positions("copy");
+      case POSTGRES -> postgres().parts().positions().orElseThrow().open("copy");
+      case MONGODB -> mongo().parts().positions().orElseThrow().open("copy");
       case JETSTREAM -> new MongoCheckpointStore(uri, new Namespace(database, TOKENS), "copy");
     };
   }

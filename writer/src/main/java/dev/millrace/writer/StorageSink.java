@@ -2,7 +2,6 @@ package dev.millrace.writer;
 
 import static dev.millrace.sink.SinkTraits.Flag.NEEDS_EMPTY_COLLECTIONS;
 
-import dev.millrace.checkpoint.internal.PositionKeeper;
 import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.deadletters.RetriedDocuments;
 import dev.millrace.internal.log.LogContext;
@@ -27,6 +26,7 @@ import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableParcel;
 import dev.millrace.table.TableStep;
 import dev.millrace.targets.SinkContext;
+import dev.millrace.targets.TargetParts.PositionKeeper;
 import dev.millrace.writer.batch.Bookkeeping;
 import dev.millrace.writer.batch.GuardedOwners;
 import dev.millrace.writer.batch.TableWriter;

@@ -1,6 +1,5 @@
 package dev.millrace.writer;
 
-import dev.millrace.checkpoint.internal.PositionKeeper;
 import dev.millrace.internal.log.LogContext;
 import dev.millrace.internal.log.Phrase;
 import dev.millrace.internal.log.Warning;
@@ -21,6 +20,7 @@ import dev.millrace.table.RowVersion;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableStep;
 import dev.millrace.table.internal.rules.DropAction;
+import dev.millrace.targets.TargetParts.PositionKeeper;
 import dev.millrace.writer.batch.BatchSteps;
 import dev.millrace.writer.batch.Bookkeeping;
 import dev.millrace.writer.batch.CommitPoints;

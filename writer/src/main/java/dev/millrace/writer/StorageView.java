@@ -1,6 +1,5 @@
 package dev.millrace.writer;
 
-import dev.millrace.checkpoint.internal.PositionKeeper;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
@@ -153,7 +152,7 @@ public class StorageView implements OwnedTables {
   @Override
   public Optional<OwnerStore> owners() {
     return Optional.of(
-        new StorageOwners(calls, entries(), target instanceof PositionKeeper it ? it : null));
+        new StorageOwners(calls, entries(), target.parts().positionKeeper().orElse(null)));
   }
 
   /** Opens a further view of the same target, so that rows can be read in parallel. */

@@ -2,7 +2,6 @@ package dev.millrace.writer;
 
 import static dev.millrace.targets.TargetTraits.Flag.SOFT_DELETES;
 
-import dev.millrace.checkpoint.internal.PositionKeeper;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.internal.Internal;
@@ -18,6 +17,8 @@ import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableParcel;
 import dev.millrace.table.TableView;
 import dev.millrace.targets.SinkContext;
+import dev.millrace.targets.TargetParts;
+import dev.millrace.targets.TargetParts.PositionKeeper;
 import dev.millrace.targets.TargetTraits;
 import dev.millrace.targets.Trial;
 import dev.millrace.writer.internal.StorageRecords;
@@ -109,9 +110,8 @@ public interface TableTarget extends TargetWithTables, RemovableTarget {
     }
   }
 
-  @Override
-  default Optional<DeadLetterStore> deadLetters(String pipeline) {
-    return Optional.of(RowRecords.of(calls(openStorage(pipeline)), pipeline).deadLetters());
+  private DeadLetterStore deadLetters(String pipeline) {
+    return RowRecords.of(calls(openStorage(pipeline)), pipeline).deadLetters();
   }
 
   /** Opens a reader of the pipeline's tables, for comparing them with the source. */
@@ -129,7 +129,7 @@ public interface TableTarget extends TargetWithTables, RemovableTarget {
   }
 
   private @Nullable PositionKeeper positionKeeper() {
-    return this instanceof PositionKeeper it ? it : null;
+    return parts().positionKeeper().orElse(null);
   }
 
   /**
@@ -147,5 +147,10 @@ public interface TableTarget extends TargetWithTables, RemovableTarget {
             "writes to %s without soft_deletes".formatted(type()),
             "soft_deletes: true (this target cannot reject late writes of a former leader, which could restore deleted rows)");
     return traits.has(SOFT_DELETES) ? traits : traits.withObstacle(Optional.of(lateWrites));
+  }
+
+  @Override
+  default TargetParts parts() {
+    return TargetParts.NONE.withDeadLetters(this::deadLetters);
   }
 }

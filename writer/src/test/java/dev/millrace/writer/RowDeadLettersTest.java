@@ -15,7 +15,7 @@ class RowDeadLettersTest extends DeadLetterStoreCases {
 
   @Override
   protected DeadLetterStore openBox(String pipeline) {
-    return target.deadLetters(pipeline).orElseThrow();
+    return target.parts().deadLetters().orElseThrow().open(pipeline);
   }
 
   @Override

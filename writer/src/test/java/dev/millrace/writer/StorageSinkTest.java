@@ -127,7 +127,7 @@ class StorageSinkTest extends StorageContractTest {
   void storesADeadLetterWithoutItsDocumentIfThatIsTooLargeForAnyTable() {
     target.maxBytes = 1_000;
     deliver(started(), FIRST, source.insert(ORDERS, doc(1, "x".repeat(1_000))));
-    try (DeadLetterStore store = target.deadLetters(PIPELINE).orElseThrow()) {
+    try (DeadLetterStore store = target.parts().deadLetters().orElseThrow().open(PIPELINE)) {
       DeadLetter letter = store.find(new DeadLetterId(ORDERS, "1")).orElseThrow();
       assertThat(letter.document()).isNull();
       assertThat(letter.key()).contains(id(1));

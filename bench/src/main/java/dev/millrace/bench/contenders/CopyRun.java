@@ -100,7 +100,9 @@ final class CopyRun implements Contender {
           PostgresTarget config =
               new PostgresTarget(
                   new Secret(scenario.sinkUrl()), Optional.empty(), scenario.stream(), tables);
-          return new Target(SinkOpener.of(config), () -> config.positions(scenario.stream()));
+          return new Target(
+              SinkOpener.of(config),
+              () -> config.parts().positions().orElseThrow().open(scenario.stream()));
         });
   }
 

@@ -107,7 +107,10 @@ final class CopyTarget implements AutoCloseable {
                   Optional.empty(),
                   database,
                   TableOptions.USUAL)
-              .positions(PIPELINE);
+              .parts()
+              .positions()
+              .orElseThrow()
+              .open(PIPELINE);
       case JETSTREAM ->
           new MongoCheckpointStore(
               servers.mongo().uri(), new Namespace(database, POSITIONS), PIPELINE);

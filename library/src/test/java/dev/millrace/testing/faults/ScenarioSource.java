@@ -66,8 +66,8 @@ final class ScenarioSource implements AutoCloseable {
                     uri, scope, Subset.ALL, operations, FullDocument.LOOKUP, PreImage.OFF, 0))),
         SinkOpener.of(into),
         () ->
-            into.storesPosition()
-                ? into.positions(name)
+            into.parts().positions().isPresent()
+                ? into.parts().positions().orElseThrow().open(name)
                 : new MongoCheckpointStore(uri, positions, name),
         new StartFrom.Now(),
         operations,
@@ -115,7 +115,7 @@ final class ScenarioSource implements AutoCloseable {
   }
 
   void assertNoDeadLettersIn(Target target) {
-    Optional<DeadLetterStore> deadLetters = target.deadLetters(name);
+    Optional<DeadLetterStore> deadLetters = target.parts().deadLetters().map(it -> it.open(name));
     if (deadLetters.isPresent()) {
       try (DeadLetterStore store = deadLetters.get()) {
         assertThat(store.page(DeadLetterFilter.ALL, Optional.empty(), 1))

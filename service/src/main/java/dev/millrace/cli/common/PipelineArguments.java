@@ -1,6 +1,5 @@
 package dev.millrace.cli.common;
 
-import dev.millrace.checkpoint.internal.PositionKeeper;
 import dev.millrace.config.CollectionNames;
 import dev.millrace.config.ConfigDraft;
 import dev.millrace.config.ConfigProblem;
@@ -420,14 +419,14 @@ public final class PipelineArguments {
     choice.writeTo(draft);
     Target configured = read(draft).pipelines().getLast().target();
     String file = "%s-%s-%s.db".formatted(pipeline, choice.type().name(), hash(choice.identity()));
-    if (configured instanceof PositionKeeper) {
+    if (configured.parts().positionKeeper().isPresent()) {
       draft.set("checkpoint.store", "sink");
       // Earlier versions kept the position of such a target only in this file.
       Path earlier = PositionFolders.location(environment).resolve(file);
       if (Files.exists(earlier)) {
         draft.set("checkpoint.earlier_file", earlier.toString());
       }
-    } else if (!configured.storesPosition()) {
+    } else if (configured.parts().positions().isEmpty()) {
       draft.set("checkpoint", "file:" + PositionFolders.permanent(environment).resolve(file));
     }
     return draft;

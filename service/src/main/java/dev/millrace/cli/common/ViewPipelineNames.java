@@ -64,7 +64,8 @@ final class ViewPipelineNames {
     Target second = target(name);
     return first.traits().exclusive().isEmpty()
         ? first.equals(second)
-        : first.storesPosition() && !first.traits().exclusive().equals(second.traits().exclusive());
+        : first.parts().positions().isPresent()
+            && !first.traits().exclusive().equals(second.traits().exclusive());
   }
 
   private Target target(String name) {

@@ -174,7 +174,7 @@ final class CopyCheck {
     // pipeline checks the tables when it starts.
     if (!before.active()
         || !source.sample().documents().isEmpty()
-        || !pipeline.target().storesPosition()) {
+        || pipeline.target().parts().positions().isEmpty()) {
       refuseErrors(
           checks.sink(pipeline, source.withFirst(TRIED_COLLECTIONS)).stream()
               .filter(it -> !overwrite || !it.code().equals(OwnerMessages.FOREIGN))

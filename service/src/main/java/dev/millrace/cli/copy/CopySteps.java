@@ -105,7 +105,12 @@ final class CopySteps {
 
   private Set<Namespace> withDeadLetters() {
     try (DeadLetterStore store =
-        config.target().deadLetters(config.name()).orElseGet(NoDeadLetters::new)) {
+        config
+            .target()
+            .parts()
+            .deadLetters()
+            .map(it -> it.open(config.name()))
+            .orElseGet(NoDeadLetters::new)) {
       return store.countByCollection().keySet();
     }
   }

@@ -190,7 +190,7 @@ public final class StoppedPipeline implements AutoCloseable {
     if (last.isEmpty() || withTargetSettings(last.get()).equals(last.get())) {
       return;
     }
-    if (pipeline.target().storesPosition()
+    if (pipeline.target().parts().positions().isPresent()
         && !(pipeline.checkpoint() instanceof CheckpointConfig.InSink)) {
       // The new term must not put an older position above the target's.
       last = fenceTarget(new Begun(begun.term(), last));

@@ -1,7 +1,6 @@
 package dev.millrace.cli.remove;
 
 import dev.millrace.checkpoint.CheckpointStore;
-import dev.millrace.checkpoint.internal.PositionKeeper;
 import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.config.CheckpointConfig;
 import dev.millrace.config.MillraceConfig;
@@ -36,7 +35,7 @@ record RecordSearch(MillraceConfig config, String name) {
     // The store in the target comes last, because a target can have a term without being the store.
     Stream<PipelineConfig> inTarget =
         withTarget.stream()
-            .filter(it -> it.target().storesPosition() || it.target() instanceof PositionKeeper)
+            .filter(it -> it.target().parts().anyPositions().isPresent())
             .map(it -> borrowing(it, new CheckpointConfig.InSink(), it.target()));
     return Stream.concat(outsideTargets, inTarget)
         .filter(this::hasState)

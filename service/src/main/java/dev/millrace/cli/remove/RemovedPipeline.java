@@ -75,7 +75,9 @@ record RemovedPipeline(
 
   Optional<DeadLetterStore> openDeadLetters() {
     return hasTarget
-        ? MongoFailures.opened("the dead letters", () -> pipeline.target().deadLetters(name()))
+        ? MongoFailures.opened(
+            "the dead letters",
+            () -> pipeline.target().parts().deadLetters().map(it -> it.open(name())))
         : Optional.empty();
   }
 

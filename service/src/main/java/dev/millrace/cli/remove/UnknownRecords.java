@@ -29,7 +29,7 @@ public record UnknownRecords(Target target, Supplier<Sink> opener, Optional<Stor
 
   @Override
   public boolean keepsPosition() {
-    return target.storesPosition();
+    return target.parts().positions().isPresent();
   }
 
   /** The sink may resume from a checkpoint of its own, and must then know what it lacks. */

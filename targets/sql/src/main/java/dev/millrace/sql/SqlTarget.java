@@ -3,12 +3,11 @@ package dev.millrace.sql;
 import dev.millrace.removal.internal.RemovableTarget;
 import dev.millrace.table.ColumnRules;
 import dev.millrace.targets.TargetTraits;
-import dev.millrace.targets.TransactionalTarget;
 import dev.millrace.writer.TargetWithColumns;
 import java.util.Map;
 
 /** A SQL database as a target. */
-public interface SqlTarget extends TargetWithColumns, TransactionalTarget, RemovableTarget {
+public interface SqlTarget extends TargetWithColumns, RemovableTarget {
   @Override
   default TargetTraits traits() {
     ColumnRules rules = tables().columns().rules();

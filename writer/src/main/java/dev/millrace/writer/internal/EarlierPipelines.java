@@ -1,11 +1,11 @@
 package dev.millrace.writer.internal;
 
 import dev.millrace.checkpoint.CheckpointStore;
-import dev.millrace.checkpoint.internal.PositionKeeper;
 import dev.millrace.model.Namespace;
 import dev.millrace.owner.Claim;
 import dev.millrace.owner.EarlierPipeline;
 import dev.millrace.owner.Writer;
+import dev.millrace.targets.TargetParts.PositionKeeper;
 import dev.millrace.writer.storage.Records;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -51,7 +51,7 @@ final class EarlierPipelines {
     if (positions == null) {
       return unknown;
     }
-    try (CheckpointStore store = positions.positions(pipeline)) {
+    try (CheckpointStore store = positions.open(pipeline)) {
       return store
           .read()
           .flatMap(state ->

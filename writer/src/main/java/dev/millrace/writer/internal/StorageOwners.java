@@ -1,12 +1,12 @@
 package dev.millrace.writer.internal;
 
-import dev.millrace.checkpoint.internal.PositionKeeper;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.owner.Claim;
 import dev.millrace.owner.OwnerMessages;
 import dev.millrace.owner.OwnerStore;
 import dev.millrace.owner.Writer;
+import dev.millrace.targets.TargetParts.PositionKeeper;
 import dev.millrace.writer.catalog.TableEntries;
 import dev.millrace.writer.storage.StorageCalls;
 import dev.millrace.writer.storage.TableEntry;

@@ -1,7 +1,6 @@
 package dev.millrace.writer.internal;
 
 import dev.millrace.checkpoint.CheckpointStore.Stored;
-import dev.millrace.checkpoint.internal.PositionKeeper;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.owner.Holdings;
@@ -9,6 +8,7 @@ import dev.millrace.owner.OwnerStore;
 import dev.millrace.owner.Owners;
 import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.table.TableName;
+import dev.millrace.targets.TargetParts.PositionKeeper;
 import dev.millrace.writer.catalog.TableEntries;
 import dev.millrace.writer.records.RowRecords;
 import dev.millrace.writer.storage.Records;

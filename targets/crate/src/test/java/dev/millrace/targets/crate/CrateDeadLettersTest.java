@@ -42,7 +42,7 @@ class CrateDeadLettersTest extends CrateFixture {
 
   private DeadLetterStore box() {
     CrateTarget config = crate.config();
-    return config.deadLetters("orders").orElseThrow();
+    return config.parts().deadLetters().orElseThrow().open("orders");
   }
 
   private Change bad(int id) {

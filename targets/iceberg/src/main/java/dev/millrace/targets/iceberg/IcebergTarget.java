@@ -19,8 +19,8 @@ import dev.millrace.table.TableView;
 import dev.millrace.table.internal.rules.ColumnSettings;
 import dev.millrace.table.internal.rules.RowSettings;
 import dev.millrace.targets.SinkContext;
+import dev.millrace.targets.TargetParts;
 import dev.millrace.targets.TargetTraits;
-import dev.millrace.targets.TransactionalTarget;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.iceberg.catalog.CatalogProbe;
 import dev.millrace.targets.iceberg.catalog.Lake;
@@ -39,7 +39,7 @@ import java.util.TreeMap;
 
 /** One namespace of an Iceberg catalog. */
 record IcebergTarget(CatalogSettings catalog, LakeOptions lake, TableOptions tables)
-    implements TargetWithColumns, TransactionalTarget, RemovableTarget {
+    implements TargetWithColumns, RemovableTarget {
   @Override
   public String type() {
     return IcebergType.NAME;
@@ -85,14 +85,12 @@ record IcebergTarget(CatalogSettings catalog, LakeOptions lake, TableOptions tab
     return new CatalogProbe(catalog);
   }
 
-  @Override
-  public CheckpointStore positions(String pipeline) {
+  private CheckpointStore positions(String pipeline) {
     return new IcebergCheckpointStore(Lake.forWriting(catalog, pipeline, new Escalation()));
   }
 
-  @Override
-  public Optional<DeadLetterStore> deadLetters(String pipeline) {
-    return Optional.of(new IcebergDeadLetterStore(new Lake(catalog, pipeline)));
+  private DeadLetterStore deadLetters(String pipeline) {
+    return new IcebergDeadLetterStore(new Lake(catalog, pipeline));
   }
 
   @Override
@@ -115,6 +113,11 @@ record IcebergTarget(CatalogSettings catalog, LakeOptions lake, TableOptions tab
         .withNamedCollections(namedCollections())
         .withLastingSettings(lastingSettings())
         .withRowSettings(rowSettings());
+  }
+
+  @Override
+  public TargetParts parts() {
+    return TargetParts.NONE.withPositions(this::positions).withDeadLetters(this::deadLetters);
   }
 
   private Map<String, Set<String>> namedCollections() {

@@ -36,7 +36,7 @@ class IcebergCheckpointStoreTest extends TargetStoreContractTest {
 
   @Override
   protected CheckpointStore openStore(String pipeline) {
-    return new TestLake(folder).target("").positions(pipeline);
+    return new TestLake(folder).target("").parts().positions().orElseThrow().open(pipeline);
   }
 
   @Override

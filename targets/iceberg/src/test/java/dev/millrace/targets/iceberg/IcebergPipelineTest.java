@@ -125,7 +125,7 @@ class IcebergPipelineTest {
             SinkOpener.of(
                 target.traits(),
                 context -> target.open(context.withTypes(new SchemaTypes(source)))),
-            () -> target.positions("shop"),
+            () -> target.parts().positions().orElseThrow().open("shop"),
             new StartFrom.Now(),
             all,
             32L << 20,

@@ -256,7 +256,8 @@ class IcebergTargetTest extends LakeFixture {
   void movesDiscardsAndResolvesDeadLetters() {
     start("");
     commit(source.malformed(ITEMS), source.rename(ITEMS, ORDERS), source.malformed(ITEMS));
-    try (DeadLetterStore letters = lake.target("").deadLetters("shop").orElseThrow()) {
+    try (DeadLetterStore letters =
+        lake.target("").parts().deadLetters().orElseThrow().open("shop")) {
       assertThat(letters.countByCollection()).isEqualTo(Map.of(ITEMS, 1L, ORDERS, 1L));
       assertThat(letters.discard(letters.newest(1))).isOne();
       commit();

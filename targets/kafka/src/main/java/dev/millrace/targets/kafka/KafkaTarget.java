@@ -17,8 +17,10 @@ import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
 import dev.millrace.table.TableView;
 import dev.millrace.targets.SinkContext;
+import dev.millrace.targets.Target;
+import dev.millrace.targets.Target.Exclusive;
+import dev.millrace.targets.TargetParts;
 import dev.millrace.targets.TargetTraits;
-import dev.millrace.targets.TransactionalTarget;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.kafka.client.KafkaProbe;
 import dev.millrace.targets.kafka.settings.Compression;
@@ -47,7 +49,7 @@ record KafkaTarget(
     int replicas,
     MisfitPolicy misfits,
     Map<String, Secret> properties)
-    implements KafkaSettings, TransactionalTarget, RemovableTarget {
+    implements KafkaSettings, Target, RemovableTarget {
 
   KafkaTarget {
     servers = List.copyOf(servers);
@@ -92,6 +94,11 @@ record KafkaTarget(
         .withRowSettings(Map.of("sink.tombstones", String.valueOf(tombstones)));
   }
 
+  @Override
+  public TargetParts parts() {
+    return TargetParts.NONE.withPositions(this::positions).withDeadLetters(this::deadLetters);
+  }
+
   private List<LastingSetting> lastingSettings() {
     return List.of(
         LastingSetting.ofDocuments("sink.topic", topics.template()),
@@ -105,14 +112,12 @@ record KafkaTarget(
     return new KafkaProbe(this);
   }
 
-  @Override
-  public CheckpointStore positions(String pipeline) {
+  private CheckpointStore positions(String pipeline) {
     return new KafkaCheckpointStore(this, pipeline);
   }
 
-  @Override
-  public Optional<DeadLetterStore> deadLetters(String pipeline) {
-    return Optional.of(new KafkaDeadLetterStore(this));
+  private DeadLetterStore deadLetters(String pipeline) {
+    return new KafkaDeadLetterStore(this);
   }
 
   @Override

@@ -32,7 +32,7 @@ class KafkaCheckpointStoreTest extends TargetStoreContractTest {
 
   @Override
   protected CheckpointStore openStore(String pipeline) {
-    return config(pipeline).positions(pipeline);
+    return config(pipeline).parts().positions().orElseThrow().open(pipeline);
   }
 
   @Override

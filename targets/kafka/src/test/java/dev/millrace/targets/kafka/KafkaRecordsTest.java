@@ -301,7 +301,7 @@ class KafkaRecordsTest {
         .extracting(record -> Topics.text(record.key()))
         .containsExactly("1", "3");
     assertThat(sink.parts().deadLetters()).isEqualTo(2);
-    try (DeadLetterStore store = config.deadLetters("test").orElseThrow()) {
+    try (DeadLetterStore store = config.parts().deadLetters().orElseThrow().open("test")) {
       List<DeadLetter> letters = store.page(DeadLetterFilter.ALL, Optional.empty(), 10);
       assertThat(letters).extracting(DeadLetter::id).containsExactly("2", "4");
       assertThat(letters.getFirst().key()).contains(new BsonInt32(2));
@@ -363,7 +363,7 @@ class KafkaRecordsTest {
     BsonDocument large = incompressible(1, 2 << 20);
     RawValue id = RawValue.of(new BsonInt32(1));
     deliver(sink, source.insert(orders, large), source.rename(orders, items));
-    try (DeadLetterStore store = config.deadLetters("test").orElseThrow()) {
+    try (DeadLetterStore store = config.parts().deadLetters().orElseThrow().open("test")) {
       List<DeadLetter> before = store.newest(2);
       assertThat(sink.parts().rejections().orElseThrow().rejected())
           .containsExactly(Map.entry(items, List.of(new BsonInt32(1))));

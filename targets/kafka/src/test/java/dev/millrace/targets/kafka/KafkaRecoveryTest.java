@@ -79,7 +79,7 @@ class KafkaRecoveryTest extends PipelineFixture {
   @Test
   void endsAHangingCommitOfTheStoreWhenClosed() {
     faults.put("EndTxn", new Fault.Hangs());
-    CheckpointStore positions = config.positions("test");
+    CheckpointStore positions = config.parts().positions().orElseThrow().open("test");
     Future<?> begun =
         CompletableFuture.runAsync(() -> positions.begin(new CheckpointStore.Owner("test", "")));
     await().until(() -> requests.contains("EndTxn"));

@@ -121,7 +121,7 @@ class KafkaStateTopicTest extends PipelineFixture {
     deliver(inserts(1));
     stop();
     administrator.delete(state);
-    try (CheckpointStore retrying = config.positions("test")) {
+    try (CheckpointStore retrying = config.parts().positions().orElseThrow().open("test")) {
       assertThat(retrying.resume(term))
           .isEqualTo(new CheckpointStore.Begun(term, Optional.empty()));
     }

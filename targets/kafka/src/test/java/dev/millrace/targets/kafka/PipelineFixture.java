@@ -91,7 +91,7 @@ abstract class PipelineFixture {
 
   final Optional<Checkpoint> start() {
     stop();
-    store = config.positions("test");
+    store = config.parts().positions().orElseThrow().open("test");
     sink = new KafkaSink(config, SinkContext.of("test").withSweeps(sweepCheck));
     CheckpointStore.Begun begun = store.begin(new CheckpointStore.Owner("test", ""));
     term = begun.term();

@@ -23,8 +23,9 @@ import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableView;
 import dev.millrace.targets.Cutover;
 import dev.millrace.targets.SinkContext;
+import dev.millrace.targets.Target;
+import dev.millrace.targets.TargetParts;
 import dev.millrace.targets.TargetTraits;
-import dev.millrace.targets.TransactionalTarget;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.mongodb.client.MongoSettings;
 import dev.millrace.targets.mongodb.client.TargetClient;
@@ -66,7 +67,7 @@ public record MongoTarget(
     boolean definitions,
     AlteredFields altered,
     Optional<String> wayBackOf)
-    implements TransactionalTarget, RemovableTarget {
+    implements Target, RemovableTarget {
   public MongoTarget {
     namespaces = Map.copyOf(namespaces);
   }
@@ -163,16 +164,13 @@ public record MongoTarget(
     return new MongoPing(uri);
   }
 
-  @Override
-  public CheckpointStore positions(String pipeline) {
+  private CheckpointStore positions(String pipeline) {
     return MongoCheckpointStore.besideRows(
         uri.reveal(), settings().states(), pipeline, TargetClient::failure);
   }
 
-  @Override
-  public Optional<DeadLetterStore> deadLetters(String pipeline) {
-    return Optional.of(
-        new MongoDeadLetterStore(new TargetClient(settings()), settings(), pipeline));
+  private DeadLetterStore deadLetters(String pipeline) {
+    return new MongoDeadLetterStore(new TargetClient(settings()), settings(), pipeline);
   }
 
   @Override
@@ -182,6 +180,11 @@ public record MongoTarget(
         .with(MIRRORS_DOCUMENTS, APPLIES_UPDATES, CAN_BE_AUDITED, GATHERS_CHANGES)
         .withNamedCollections(namedCollections())
         .withLastingSettings(lastingSettings());
+  }
+
+  @Override
+  public TargetParts parts() {
+    return TargetParts.NONE.withPositions(this::positions).withDeadLetters(this::deadLetters);
   }
 
   @Override

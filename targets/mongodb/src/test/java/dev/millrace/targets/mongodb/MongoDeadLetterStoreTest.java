@@ -21,7 +21,7 @@ class MongoDeadLetterStoreTest extends DeadLetterStoreCases {
 
   @Override
   protected DeadLetterStore openBox(String pipeline) {
-    return place.config().deadLetters(pipeline).orElseThrow();
+    return place.config().parts().deadLetters().orElseThrow().open(pipeline);
   }
 
   @Override

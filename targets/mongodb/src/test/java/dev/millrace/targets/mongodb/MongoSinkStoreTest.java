@@ -19,7 +19,7 @@ class MongoSinkStoreTest extends TargetStoreContractTest {
 
   @Override
   protected CheckpointStore openStore(String pipeline) {
-    return place.config().positions(pipeline);
+    return place.config().parts().positions().orElseThrow().open(pipeline);
   }
 
   @Override

@@ -59,7 +59,8 @@ class MongoTakeoverTest extends MongoFixture {
               session,
               new BsonDocument(),
               new BsonDocument("$inc", new BsonDocument("term", new BsonInt64(7))));
-      try (CheckpointStore store = place.config().positions("orders")) {
+      try (CheckpointStore store =
+          place.config().parts().positions().orElseThrow().open("orders")) {
         Term next = store.begin(new Owner("next", "")).term();
         assertThat(next).isEqualTo(FIRST.next());
         assertThat(open(place.config()).fence(next, Optional.empty())).contains(last);

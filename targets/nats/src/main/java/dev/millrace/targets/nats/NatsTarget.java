@@ -15,6 +15,7 @@ import dev.millrace.sink.Sink;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.Target;
+import dev.millrace.targets.TargetParts;
 import dev.millrace.targets.TargetTraits;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.nats.connection.NatsProbe;
@@ -127,13 +128,17 @@ public record NatsTarget(
   }
 
   @Override
+  public TargetParts parts() {
+    return TargetParts.NONE.withDeadLetters(this::deadLetters);
+  }
+
+  @Override
   public Probe probe() {
     return new NatsProbe(servers);
   }
 
-  @Override
-  public Optional<DeadLetterStore> deadLetters(String pipeline) {
-    return Optional.of(JetStreamSink.letters(this, pipeline));
+  private DeadLetterStore deadLetters(String pipeline) {
+    return JetStreamSink.letters(this, pipeline);
   }
 
   @Override

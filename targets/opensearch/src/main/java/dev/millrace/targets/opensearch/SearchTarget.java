@@ -3,7 +3,6 @@ package dev.millrace.targets.opensearch;
 import static dev.millrace.targets.TargetTraits.Flag.SHOWS_COLUMN_GAPS;
 
 import dev.millrace.checkpoint.internal.AdoptingStore;
-import dev.millrace.checkpoint.internal.PositionKeeper;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Change;
@@ -23,6 +22,7 @@ import dev.millrace.table.internal.rules.RowSettings;
 import dev.millrace.targets.ColumnTarget;
 import dev.millrace.targets.RebuildableTarget;
 import dev.millrace.targets.SinkContext;
+import dev.millrace.targets.TargetParts;
 import dev.millrace.targets.TargetTraits;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.opensearch.client.Cluster;
@@ -52,7 +52,7 @@ import java.util.TreeSet;
 /** The indexes with one prefix in a cluster of OpenSearch or Elasticsearch. */
 public record SearchTarget(
     Cluster cluster, IndexNames names, DocumentIds ids, TableOptions tables, boolean isNative)
-    implements TableTarget, ColumnTarget, RebuildableTarget, PositionKeeper {
+    implements TableTarget, ColumnTarget, RebuildableTarget {
   public SearchTarget(Cluster cluster, IndexNames names, DocumentIds ids, TableOptions tables) {
     this(cluster, names, ids, tables, false);
   }
@@ -150,8 +150,7 @@ public record SearchTarget(
     return MappingPlan.gainOfNative(survey, path -> source.geoPaths(collection).contains(path));
   }
 
-  @Override
-  public AdoptingStore positions(String pipeline) {
+  private AdoptingStore positions(String pipeline) {
     return new SearchPositions(openStorage(pipeline).indexes(), names.state(), pipeline);
   }
 
@@ -199,6 +198,11 @@ public record SearchTarget(
         .withRowSettings(
             RowSettings.of(
                 tables, Map.of("sink.indexes", new TreeMap<>(names.chosen()).toString())));
+  }
+
+  @Override
+  public TargetParts parts() {
+    return TableTarget.super.parts().withPositionKeeper(this::positions);
   }
 
   @Override

@@ -26,7 +26,7 @@ class SearchDeadLettersTest extends DeadLetterStoreCases {
 
   @Override
   protected DeadLetterStore openBox(String pipeline) {
-    return live.target().deadLetters(pipeline).orElseThrow();
+    return live.target().parts().deadLetters().orElseThrow().open(pipeline);
   }
 
   @Override

@@ -32,7 +32,7 @@ class SearchPositionsTest extends CheckpointStoreContractTest {
 
   @Override
   protected AdoptingStore openStore(String pipeline) {
-    return live.target().positions(pipeline);
+    return live.target().parts().positionKeeper().orElseThrow().open(pipeline);
   }
 
   @Override

@@ -97,7 +97,7 @@ class UserIndexesTest extends SearchFixture {
     insert("{_id: 1, sender: 'ann@example.com'}", "{_id: 2, from: '127.0.0.1'}");
 
     assertThat(live.ids("orders")).containsExactly("2");
-    try (DeadLetterStore store = target.deadLetters("test").orElseThrow()) {
+    try (DeadLetterStore store = target.parts().deadLetters().orElseThrow().open("test")) {
       assertThat(store.find(new DeadLetterId(ORDERS, "1")).orElseThrow().reason())
           .contains("field from")
           .doesNotContain("ann");

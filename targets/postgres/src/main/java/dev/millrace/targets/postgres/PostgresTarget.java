@@ -24,6 +24,7 @@ import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
 import dev.millrace.targets.SinkContext;
+import dev.millrace.targets.TargetParts;
 import dev.millrace.targets.TargetTraits;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.postgres.connection.PostgresUrl;
@@ -113,18 +114,21 @@ public record PostgresTarget(
   }
 
   @Override
+  public TargetParts parts() {
+    return TargetParts.NONE.withPositions(this::positions).withDeadLetters(this::deadLetters);
+  }
+
+  @Override
   public Probe probe() {
     return new PostgresPing(this, Probe.TIMEOUT_MILLIS / 1_000);
   }
 
-  @Override
-  public CheckpointStore positions(String pipeline) {
+  private CheckpointStore positions(String pipeline) {
     return new SqlCheckpointStore(new PostgresCheckpointPlace(this, pipeline), pipeline);
   }
 
-  @Override
-  public Optional<DeadLetterStore> deadLetters(String pipeline) {
-    return Optional.of(new SqlDeadLetterStore(PostgresDatabase.open(this, pipeline), pipeline));
+  private DeadLetterStore deadLetters(String pipeline) {
+    return new SqlDeadLetterStore(PostgresDatabase.open(this, pipeline), pipeline);
   }
 
   @Override

@@ -16,7 +16,7 @@ class PostgresCheckpointStoreTest extends TargetStoreContractTest {
 
   @Override
   protected CheckpointStore openStore(String pipeline) {
-    return schema.config(TableOptions.USUAL).positions(pipeline);
+    return schema.config(TableOptions.USUAL).parts().positions().orElseThrow().open(pipeline);
   }
 
   @Override

@@ -93,7 +93,7 @@ class PostgresEncodingTest {
     assertThat(lines("SELECT document ->> 'name' FROM orders"))
         .hasSize(4 - expected)
         .contains("Ana");
-    try (DeadLetterStore box = config.deadLetters("p").orElseThrow()) {
+    try (DeadLetterStore box = config.parts().deadLetters().orElseThrow().open("p")) {
       for (DeadLetter letter : box.page(DeadLetterFilter.ALL, Optional.empty(), 10)) {
         assertThat(documents)
             .contains(
@@ -103,7 +103,7 @@ class PostgresEncodingTest {
     }
     Namespace tea = new Namespace("shop", "čaj");
     try (TableView view = config.tables("p").orElseThrow();
-        CheckpointStore store = config.positions("p")) {
+        CheckpointStore store = config.parts().positions().orElseThrow().open("p")) {
       assertThat(view.isBehind(tea)).isFalse();
       AuditStore audit = (AuditStore) store;
       audit.saveAudit(TERM, tea, "{}");

@@ -1,6 +1,5 @@
 package dev.millrace.targets.postgres;
 
-import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.lab.Lab;
 import dev.millrace.model.Namespace;
 import dev.millrace.settings.Secret;
@@ -12,7 +11,7 @@ import dev.millrace.sql.database.Database;
 import dev.millrace.sql.database.StatementQueue;
 import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.Target;
-import dev.millrace.targets.TransactionalTarget;
+import dev.millrace.targets.TargetParts;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.faults.FaultTrigger;
 import dev.millrace.testing.faults.FaultyTarget;
@@ -64,15 +63,15 @@ class PostgresHeldBatchTest extends HeldBatchContractTest {
   }
 
   /** Makes each use of the connection by a batch a step. */
-  private record InSteps(PostgresTarget real, FaultTrigger trigger) implements TransactionalTarget {
+  private record InSteps(PostgresTarget real, FaultTrigger trigger) implements Target {
     @Override
     public String type() {
       return real.type();
     }
 
     @Override
-    public CheckpointStore positions(String pipeline) {
-      return real.positions(pipeline);
+    public TargetParts parts() {
+      return real.parts();
     }
 
     @Override

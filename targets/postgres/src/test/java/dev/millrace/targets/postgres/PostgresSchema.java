@@ -103,7 +103,7 @@ final class PostgresSchema implements FreshDatabase {
 
   @Override
   public DeadLetterStore letters(String pipeline) {
-    return config(TableOptions.USUAL).deadLetters(pipeline).orElseThrow();
+    return config(TableOptions.USUAL).parts().deadLetters().orElseThrow().open(pipeline);
   }
 
   @Override

@@ -125,7 +125,8 @@ class RecordsSchemaTest extends ColumnFixture {
     execute("ALTER TABLE orders ADD CHECK (n > 0)");
     deliver(order("{_id: 2, n: 0}"));
 
-    try (CheckpointStore store = target(data, records).positions("orders");
+    try (CheckpointStore store =
+            target(data, records).parts().positions().orElseThrow().open("orders");
         DeadLetterStore letters = schema.letters("orders")) {
       assertThat(store.read().orElseThrow().checkpoint()).isPresent();
       assertThat(letters.countByCollection()).containsEntry(ORDERS, 1L);
@@ -139,7 +140,7 @@ class RecordsSchemaTest extends ColumnFixture {
     for (PostgresTarget wrong : List.of(target(data, data), target(data, other))) {
       assertThat(assertRefused(() -> start(wrong))).contains("`sink.records_schema` to " + records);
       assertThat(problems(wrong)).singleElement().asString().startsWith(SchemaMarkers.CODE);
-      try (CheckpointStore store = wrong.positions("orders")) {
+      try (CheckpointStore store = wrong.parts().positions().orElseThrow().open("orders")) {
         assertRefused(store::read);
       }
     }

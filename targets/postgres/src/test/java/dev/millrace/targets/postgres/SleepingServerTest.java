@@ -22,7 +22,7 @@ class SleepingServerTest extends ConstraintFixture {
   @Test
   void checksTheLastRowsOnceAndContinuesOnNewSessions() {
     PostgresTarget target = connect(url, "{}");
-    try (CheckpointStore store = target.positions("orders");
+    try (CheckpointStore store = target.parts().positions().orElseThrow().open("orders");
         PostgresPing ping = new PostgresPing(target, 30)) {
       assertThat(store.hasCostlySaves()).isTrue();
       assertThat(store.read()).isPresent();
@@ -44,8 +44,8 @@ class SleepingServerTest extends ConstraintFixture {
   @Test
   void showsOtherProcessesThatAnIdlePipelineRuns() {
     PostgresTarget target = connect(url, "{}");
-    try (CheckpointStore store = target.positions("orders");
-        CheckpointStore other = target.positions("other")) {
+    try (CheckpointStore store = target.parts().positions().orElseThrow().open("orders");
+        CheckpointStore other = target.parts().positions().orElseThrow().open("other")) {
       assertThat(store.isOwnerConnected()).contains(true);
       assertThat(other.isOwnerConnected()).isNotEqualTo(Optional.of(true));
       sink.close();

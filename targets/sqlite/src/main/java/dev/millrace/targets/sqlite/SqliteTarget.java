@@ -21,6 +21,7 @@ import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
 import dev.millrace.targets.SinkContext;
+import dev.millrace.targets.TargetParts;
 import dev.millrace.targets.TargetTraits;
 import dev.millrace.targets.Trial;
 import java.nio.file.Files;
@@ -87,17 +88,14 @@ public record SqliteTarget(Path file, TableOptions tables) implements SqlTarget 
     return Optional.ofNullable(file.toAbsolutePath().getParent()).orElse(Path.of("/"));
   }
 
-  @Override
-  public CheckpointStore positions(String pipeline) {
+  private CheckpointStore positions(String pipeline) {
     return SqlitePositionFile.inTarget(file, pipeline);
   }
 
-  @Override
-  public Optional<DeadLetterStore> deadLetters(String pipeline) {
-    return Optional.of(
-        Files.exists(file)
-            ? new SqlDeadLetterStore(SqliteFile.open(file), pipeline)
-            : new NoDeadLetters());
+  private DeadLetterStore deadLetters(String pipeline) {
+    return Files.exists(file)
+        ? new SqlDeadLetterStore(SqliteFile.open(file), pipeline)
+        : new NoDeadLetters();
   }
 
   @Override
@@ -121,6 +119,11 @@ public record SqliteTarget(Path file, TableOptions tables) implements SqlTarget 
   @Override
   public TargetTraits traits() {
     return SqlTarget.super.traits().withObstacle(Optional.of(Obstacle.LOCAL_FILE));
+  }
+
+  @Override
+  public TargetParts parts() {
+    return TargetParts.NONE.withPositions(this::positions).withDeadLetters(this::deadLetters);
   }
 
   @Override

@@ -1,7 +1,5 @@
 package dev.millrace.targets.sqlite;
 
-import dev.millrace.checkpoint.CheckpointStore;
-import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
@@ -14,7 +12,7 @@ import dev.millrace.sql.database.Database;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.Target;
-import dev.millrace.targets.TransactionalTarget;
+import dev.millrace.targets.TargetParts;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.faults.Fault;
 import dev.millrace.testing.faults.FaultContractTest;
@@ -26,7 +24,6 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.io.TempDir;
@@ -78,7 +75,7 @@ class SqliteFaultsTest extends FaultContractTest {
   }
 
   private record FaultyFile(SqliteFolder place, JdbcFaults faults)
-      implements TransactionalTarget, SqlCheckpointStore.Place {
+      implements Target, SqlCheckpointStore.Place {
     @Override
     public String type() {
       return SqliteType.NAME;
@@ -100,13 +97,10 @@ class SqliteFaultsTest extends FaultContractTest {
     }
 
     @Override
-    public CheckpointStore positions(String pipeline) {
-      return new SqlCheckpointStore(this, pipeline);
-    }
-
-    @Override
-    public Optional<DeadLetterStore> deadLetters(String pipeline) {
-      return Optional.of(place.letters(pipeline));
+    public TargetParts parts() {
+      return TargetParts.NONE
+          .withPositions(pipeline -> new SqlCheckpointStore(this, pipeline))
+          .withDeadLetters(place::letters);
     }
 
     @Override

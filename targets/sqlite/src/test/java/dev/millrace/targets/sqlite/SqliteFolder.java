@@ -33,7 +33,11 @@ record SqliteFolder(Path folder) implements FreshDatabase {
 
   @Override
   public DeadLetterStore letters(String pipeline) {
-    return new SqliteTarget(file(), TableOptions.USUAL).deadLetters(pipeline).orElseThrow();
+    return new SqliteTarget(file(), TableOptions.USUAL)
+        .parts()
+        .deadLetters()
+        .orElseThrow()
+        .open(pipeline);
   }
 
   @Override

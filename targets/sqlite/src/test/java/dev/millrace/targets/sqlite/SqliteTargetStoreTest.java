@@ -45,7 +45,11 @@ class SqliteTargetStoreTest extends TargetStoreContractTest {
 
   @Override
   protected CheckpointStore openStore(String pipeline) {
-    return new SqliteTarget(file(), TableOptions.USUAL).positions(pipeline);
+    return new SqliteTarget(file(), TableOptions.USUAL)
+        .parts()
+        .positions()
+        .orElseThrow()
+        .open(pipeline);
   }
 
   @Override

@@ -1,0 +1,86 @@
+package dev.millrace.targets;
+
+import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.checkpoint.internal.AdoptingStore;
+import dev.millrace.deadletters.DeadLetterStore;
+import dev.millrace.internal.Internal;
+import dev.millrace.internal.PartSet;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The optional abilities of a {@link Target}. Each is one of the nested interfaces, which have no
+ * default methods. Immutable: start from {@link #NONE}, or from the parts that your target
+ * inherits, and add each part with its {@code with…} method.
+ *
+ * <p>Any thread may call a part, repeatedly. The caller closes what a part opens.
+ */
+public final class TargetParts {
+  public static final TargetParts NONE = new TargetParts(PartSet.EMPTY);
+
+  private final PartSet parts;
+
+  /**
+   * Stores the resume position in the transaction that writes the changes. That is then the
+   * default.
+   */
+  @FunctionalInterface
+  public interface Positions {
+    /** Opens a store for the checkpoint that the pipeline's sink writes. */
+    CheckpointStore open(String pipeline);
+  }
+
+  /**
+   * Stores the resume position after the data, in a target without transactions. It allows {@code
+   * checkpoint: sink}, but does not make that the default of a configuration file.
+   */
+  @FunctionalInterface
+  public interface PositionKeeper {
+    AdoptingStore open(String pipeline);
+  }
+
+  /** Opens the dead letters of a pipeline, which users list and replay. */
+  @FunctionalInterface
+  public interface DeadLetters {
+    DeadLetterStore open(String pipeline);
+  }
+
+  private TargetParts(PartSet parts) {
+    this.parts = parts;
+  }
+
+  public Optional<Positions> positions() {
+    return parts.find(Positions.class);
+  }
+
+  public TargetParts withPositions(Positions part) {
+    return new TargetParts(parts.with(Positions.class, part));
+  }
+
+  public Optional<PositionKeeper> positionKeeper() {
+    return parts.find(PositionKeeper.class);
+  }
+
+  public TargetParts withPositionKeeper(PositionKeeper part) {
+    return new TargetParts(parts.with(PositionKeeper.class, part));
+  }
+
+  /** Opens the position in the target, of either kind; empty if the target cannot store one. */
+  public Optional<Positions> anyPositions() {
+    return positions().or(() -> positionKeeper().map(it -> it::open));
+  }
+
+  public Optional<DeadLetters> deadLetters() {
+    return parts.find(DeadLetters.class);
+  }
+
+  public TargetParts withDeadLetters(DeadLetters part) {
+    return new TargetParts(parts.with(DeadLetters.class, part));
+  }
+
+  /** The interfaces of the parts that are present. */
+  @Internal
+  public Set<Class<?>> types() {
+    return parts.types();
+  }
+}
