@@ -1,5 +1,7 @@
 package dev.millrace.table;
 
+import dev.millrace.internal.Internal;
+import dev.millrace.internal.log.Remark;
 import dev.millrace.json.BsonJson;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.JsonMode;
@@ -119,6 +121,12 @@ public interface TableView extends AutoCloseable {
 
   /** Returns the {@link UnexpectedNames#lines} for these collections. Reads no rows. */
   default List<String> unexpectedNames(Predicate<Namespace> collections) {
+    return List.of();
+  }
+
+  /** Returns what queries must know about the definitions of these tables. Reads no rows. */
+  @Internal
+  default List<Remark> remarksOn(Predicate<Namespace> collections) {
     return List.of();
   }
 

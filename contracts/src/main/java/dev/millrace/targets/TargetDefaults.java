@@ -6,7 +6,6 @@ import dev.millrace.model.Probe;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.TableUpgrade;
-import dev.millrace.table.TableView;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -45,14 +44,6 @@ public interface TargetDefaults {
         : collections.stream()
             .filter(it -> !recorded.contains(it))
             .collect(Collectors.toMap(it -> it, Namespace::toString));
-  }
-
-  /**
-   * Opens the stored documents, which {@code millrace verify} compares with the source; empty if
-   * this configuration does not allow that.
-   */
-  default Optional<TableView> tables(String pipeline) {
-    return Optional.empty();
   }
 
   /**

@@ -5,6 +5,8 @@ import dev.millrace.checkpoint.internal.AdoptingStore;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.internal.Internal;
 import dev.millrace.internal.PartSet;
+import dev.millrace.owner.OwnedTables;
+import dev.millrace.table.TableView;
 import java.util.Optional;
 import java.util.Set;
 
@@ -45,6 +47,20 @@ public final class TargetParts {
     DeadLetterStore open(String pipeline);
   }
 
+  /** Opens the stored documents, which {@code millrace verify} compares with the source. */
+  @FunctionalInterface
+  public interface Tables {
+    TableView open(String pipeline);
+  }
+
+  /**
+   * As {@link Tables}, in a target that records the owner of each table. Commands read them there.
+   */
+  @FunctionalInterface
+  public interface Owners {
+    OwnedTables open(String pipeline);
+  }
+
   private TargetParts(PartSet parts) {
     this.parts = parts;
   }
@@ -76,6 +92,24 @@ public final class TargetParts {
 
   public TargetParts withDeadLetters(DeadLetters part) {
     return new TargetParts(parts.with(DeadLetters.class, part));
+  }
+
+  public Optional<Tables> tables() {
+    return parts.find(Tables.class);
+  }
+
+  /** Also removes {@link #owners}, which would still open the earlier view. */
+  public TargetParts withTables(Tables part) {
+    return new TargetParts(parts.without(Owners.class).with(Tables.class, part));
+  }
+
+  public Optional<Owners> owners() {
+    return parts.find(Owners.class);
+  }
+
+  /** Also sets {@link #tables}, so that both open the same view. */
+  public TargetParts withOwners(Owners part) {
+    return new TargetParts(parts.with(Owners.class, part).with(Tables.class, part::open));
   }
 
   /** The interfaces of the parts that are present. */

@@ -27,7 +27,6 @@ import dev.millrace.source.PrivateFields;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
-import dev.millrace.table.TableView;
 import dev.millrace.targets.SinkContext;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -231,17 +230,15 @@ public record OwnerCheck(Wiring wiring, PipelineConfig pipeline) {
   }
 
   private <T> Optional<T> withView(BiFunction<OwnerStore, FilledTables, T> work) {
-    Optional<TableView> opened;
+    Optional<OwnedTables> opened;
     try {
-      opened = pipeline.target().tables(pipeline.name());
+      opened = pipeline.target().parts().owners().map(it -> it.open(pipeline.name()));
     } catch (MillraceException notCreatedYet) {
       // The check of the target reports every other reason, and the start checks the owners again.
       return Optional.empty();
     }
-    try (TableView tables = opened.orElse(null)) {
-      return tables instanceof OwnedTables owned
-          ? owned.owners().map(store -> work.apply(store, owned))
-          : Optional.empty();
+    try (OwnedTables tables = opened.orElse(null)) {
+      return opened.map(it -> work.apply(it.owners(), it));
     }
   }
 

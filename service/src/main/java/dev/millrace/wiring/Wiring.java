@@ -33,6 +33,7 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.model.Probe;
+import dev.millrace.owner.OwnedTables;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.internal.KeptRows;
@@ -469,7 +470,14 @@ public final class Wiring {
 
   /** As {@link #tables}; empty if the target cannot show its documents. */
   public Optional<TableView> tablesIfAny(PipelineConfig pipeline) {
-    return MongoFailures.opened("the target", () -> pipeline.target().tables(pipeline.name()));
+    return MongoFailures.opened(
+        "the target", () -> pipeline.target().parts().tables().map(it -> it.open(pipeline.name())));
+  }
+
+  /** As {@link #tables}, with their owners; empty if the target records none. */
+  public Optional<OwnedTables> ownedTables(PipelineConfig pipeline) {
+    return MongoFailures.opened(
+        "the target", () -> pipeline.target().parts().owners().map(it -> it.open(pipeline.name())));
   }
 
   /** Opens the upgrade of the target's tables; empty if the target has no columns for fields. */

@@ -56,7 +56,7 @@ public final class DocumentVerification {
     this.listing = source.list(time);
     // The tables of dropped collections are searched too, even if the settings keep their rows.
     this.selection =
-        Selection.of(listing, checkpoint.copy(), source, tables, true, Progress.NONE, choice);
+        Selection.of(listing, checkpoint.copy(), source, parts, true, Progress.NONE, choice);
     this.search = new DocumentSearch(source, listing, Optional.of(tables), searchParts);
     listing.copyable().keySet().stream().filter(choice::includes).forEach(collections::add);
     collections.addAll(selection.gone());

@@ -135,7 +135,7 @@ public final class RangeComparison implements AutoCloseable {
   public Collections list(CopyState snapshots) {
     Listing listing = source.list(source.now());
     Selection selection =
-        Selection.of(listing, snapshots, source, tables, findsExtraRows, Progress.NONE);
+        Selection.of(listing, snapshots, source, parts, findsExtraRows, Progress.NONE);
     List<ComparedCollection> all = new ArrayList<>();
     selection
         .followed()

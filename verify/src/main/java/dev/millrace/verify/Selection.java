@@ -5,14 +5,12 @@ import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Reason;
-import dev.millrace.owner.OwnedTables;
 import dev.millrace.owner.OwnerMessages;
 import dev.millrace.owner.Owners;
 import dev.millrace.owner.Writer;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Entry;
 import dev.millrace.source.CopySource.Listing;
-import dev.millrace.table.TableView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,10 +37,10 @@ record Selection(
       Listing listing,
       CopyState copy,
       CopySource source,
-      TableView tables,
+      VerificationParts parts,
       boolean drops,
       Progress progress) {
-    return of(listing, copy, source, tables, drops, progress, CollectionChoice.ALL);
+    return of(listing, copy, source, parts, drops, progress, CollectionChoice.ALL);
   }
 
   /**
@@ -52,7 +50,7 @@ record Selection(
       Listing listing,
       CopyState copy,
       CopySource source,
-      TableView tables,
+      VerificationParts parts,
       boolean drops,
       Progress progress,
       CollectionChoice choice) {
@@ -60,7 +58,7 @@ record Selection(
     Set<Namespace> gone = new TreeSet<>();
     Set<Namespace> views = new TreeSet<>();
     List<String> pending = new ArrayList<>();
-    Optional<Owners> owners = OwnedTables.ownersOf(tables).map(Owners::read);
+    Optional<Owners> owners = parts.owners().get();
     Map<Namespace, String> ofOthers = new TreeMap<>();
     listing
         .collections()
@@ -89,7 +87,7 @@ record Selection(
     List<String> kept = new ArrayList<>();
     Set<Namespace> comparable = new TreeSet<>(listing.copyable().keySet());
     // Some targets must read all their documents to list their collections.
-    Set<Namespace> inTarget = choice.isWithin(comparable) ? Set.of() : tables.collections();
+    Set<Namespace> inTarget = choice.isWithin(comparable) ? Set.of() : parts.tables().collections();
     for (Namespace namespace : new TreeSet<>(inTarget)) {
       if (comparable.contains(namespace) || !choice.includes(namespace)) {
         continue;

@@ -92,7 +92,7 @@ public final class Verification implements AutoCloseable {
   public void requireReplicated(CollectionChoice choice) {
     if (!choice.names().isEmpty()) {
       Listing listing = source.list(source.now());
-      Selection.of(listing, checkpoint.copy(), source, parts.tables(), true, Progress.NONE, choice);
+      Selection.of(listing, checkpoint.copy(), source, parts, true, Progress.NONE, choice);
     }
   }
 
@@ -101,7 +101,7 @@ public final class Verification implements AutoCloseable {
     long time = source.now();
     Listing listing = source.list(time);
     Selection selection =
-        Selection.of(listing, checkpoint.copy(), source, parts.tables(), extras, progress, choice);
+        Selection.of(listing, checkpoint.copy(), source, parts, extras, progress, choice);
     if (!extras) {
       progress.say(
           "rows without a document are not reported, because the settings keep such rows (%s)"
@@ -133,8 +133,7 @@ public final class Verification implements AutoCloseable {
     }
     long time = source.now();
     Listing listing = source.list(time);
-    Selection selection =
-        Selection.of(listing, checkpoint.copy(), source, parts.tables(), extras, progress);
+    Selection selection = Selection.of(listing, checkpoint.copy(), source, parts, extras, progress);
     String scope = parts.scope().apply(checkpoint.copy().edits());
     IncrementalScan incremental =
         new IncrementalScan(parts.tables(), proofs.get(), scope, selection, progress);

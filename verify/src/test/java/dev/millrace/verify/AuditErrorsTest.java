@@ -158,7 +158,7 @@ class AuditErrorsTest implements AuditedPipeline {
 
   @Override
   public VerificationParts connect() {
-    TableView tables = target().tables(name()).orElseThrow();
+    TableView tables = target().parts().tables().orElseThrow().open(name());
     TableView failing =
         (TableView)
             Proxy.newProxyInstance(
@@ -178,6 +178,7 @@ class AuditErrorsTest implements AuditedPipeline {
         opener,
         edits -> scope,
         failing,
+        Optional::empty,
         new KeptRows(EnumSet.allOf(Operation.class), false),
         Duration.ZERO,
         any -> true);

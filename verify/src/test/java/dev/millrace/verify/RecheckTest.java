@@ -116,7 +116,7 @@ class RecheckTest {
     private final Source stream =
         opener.open(Optional.empty(), new StartFrom.Now(), CopyState.Edits.NONE);
     private final Sink sink = table.open("rows");
-    private final TableView tables = table.tables("rows").orElseThrow();
+    private final TableView tables = table.parts().tables().orElseThrow().open("rows");
     private final CopySource copying = opener.copying(CopyState.Edits.NONE);
     private final Checkpoint stored;
 
@@ -134,6 +134,7 @@ class RecheckTest {
               opener,
               edits -> "",
               view,
+              Optional::empty,
               new KeptRows(EnumSet.allOf(Operation.class), false),
               Duration.ZERO,
               any -> true);

@@ -150,15 +150,14 @@ public class StorageView implements OwnedTables {
   }
 
   @Override
-  public Optional<OwnerStore> owners() {
-    return Optional.of(
-        new StorageOwners(calls, entries(), target.parts().positionKeeper().orElse(null)));
+  public OwnerStore owners() {
+    return new StorageOwners(calls, entries(), target.parts().positionKeeper().orElse(null));
   }
 
   /** Opens a further view of the same target, so that rows can be read in parallel. */
   @Override
   public Optional<TableView> another() {
-    return target.tables(pipeline);
+    return target.parts().tables().map(it -> it.open(pipeline));
   }
 
   @Override

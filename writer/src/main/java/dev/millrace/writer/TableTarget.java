@@ -7,6 +7,7 @@ import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.internal.Internal;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
+import dev.millrace.owner.OwnedTables;
 import dev.millrace.removal.internal.RemovableTarget;
 import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.sink.Sink;
@@ -15,7 +16,6 @@ import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.RowKey;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableParcel;
-import dev.millrace.table.TableView;
 import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.TargetParts;
 import dev.millrace.targets.TargetParts.PositionKeeper;
@@ -114,10 +114,8 @@ public interface TableTarget extends TargetWithTables, RemovableTarget {
     return RowRecords.of(calls(openStorage(pipeline)), pipeline).deadLetters();
   }
 
-  /** Opens a reader of the pipeline's tables, for comparing them with the source. */
-  @Override
-  default Optional<TableView> tables(String pipeline) {
-    return Optional.of(new StorageView(this, openStorage(pipeline), pipeline));
+  private OwnedTables openTables(String pipeline) {
+    return new StorageView(this, openStorage(pipeline), pipeline);
   }
 
   /** Opens the records that {@code millrace remove} deletes. Do not override it. */
@@ -151,6 +149,6 @@ public interface TableTarget extends TargetWithTables, RemovableTarget {
 
   @Override
   default TargetParts parts() {
-    return TargetParts.NONE.withDeadLetters(this::deadLetters);
+    return TargetParts.NONE.withDeadLetters(this::deadLetters).withOwners(this::openTables);
   }
 }

@@ -48,7 +48,7 @@ public abstract class StorageContractTest extends SinkContractTest {
       Namespace collection,
       Function<String, BsonDocument> parser) {
     Map<String, BsonDocument> documents = new HashMap<>();
-    try (TableView view = target.tables(pipeline).orElseThrow()) {
+    try (TableView view = target.parts().tables().orElseThrow().open(pipeline)) {
       List<String> keys = new ArrayList<>();
       List<String> page;
       do {

@@ -103,7 +103,7 @@ class StorageSinkTest extends StorageContractTest {
     assertThat(sink.parts().rejections().orElseThrow().rejected())
         .isEqualTo(Map.of(ORDERS, List.of(id(2))));
     assertThat(sink.parts().suspended()).isEmpty();
-    try (TableView view = target.tables(PIPELINE).orElseThrow()) {
+    try (TableView view = target.parts().tables().orElseThrow().open(PIPELINE)) {
       assertThat(view.deadLetters(ORDERS, List.of("1", "2", "3"))).containsExactly("2");
     }
   }
@@ -117,7 +117,7 @@ class StorageSinkTest extends StorageContractTest {
     assertThat(sink.parts().suspended()).containsOnlyKeys(ORDERS);
     assertThat(sink.parts().deadLetters()).isZero();
     assertHolds(ITEMS, doc(1, "a"));
-    try (TableView view = target.tables(PIPELINE).orElseThrow()) {
+    try (TableView view = target.parts().tables().orElseThrow().open(PIPELINE)) {
       assertThat(view.isBehind(ORDERS)).isTrue();
       assertThat(view.isBehind(ITEMS)).isFalse();
     }

@@ -4,7 +4,6 @@ import static dev.millrace.targets.TargetTraits.Flag.CAN_BE_AUDITED;
 
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.internal.log.Remark;
-import dev.millrace.internal.log.TableRemarks;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.TableView;
 import java.io.PrintStream;
@@ -47,12 +46,13 @@ public final class NameList {
   }
 
   private static Found read(PipelineConfig pipeline) {
-    Optional<TableView> opened = pipeline.target().tables(pipeline.name());
+    Optional<TableView> opened =
+        pipeline.target().parts().tables().map(it -> it.open(pipeline.name()));
     try (TableView tables = opened.orElse(null)) {
       Predicate<Namespace> followed = pipeline.source().scope(Set.of())::includes;
       return new Found(
           tables == null ? List.of() : tables.unexpectedNames(followed),
-          tables instanceof TableRemarks it ? it.remarksOn(followed) : List.of());
+          tables == null ? List.of() : tables.remarksOn(followed));
     }
   }
 }

@@ -150,7 +150,7 @@ public final class RebuildCommand implements Callable<Integer> {
   }
 
   private void printMissedValues(PipelineConfig pipeline, Namespace collection) {
-    try (TableView view = pipeline.target().tables(pipeline.name()).orElseThrow()) {
+    try (TableView view = pipeline.target().parts().tables().orElseThrow().open(pipeline.name())) {
       // The same command would choose the same types again, so it must not be the advice.
       MissingValues left = new MissingValues();
       view.countMissingValues(collection)

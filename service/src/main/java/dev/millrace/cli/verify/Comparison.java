@@ -5,6 +5,8 @@ import dev.millrace.checkpoint.CheckpointStore.Stored;
 import dev.millrace.cli.common.OwnerSettings;
 import dev.millrace.cli.common.PipelineOwners;
 import dev.millrace.config.PipelineConfig;
+import dev.millrace.owner.OwnedTables;
+import dev.millrace.owner.Owners;
 import dev.millrace.source.internal.ScanLimiter;
 import dev.millrace.table.TableView;
 import dev.millrace.verify.Progress;
@@ -71,13 +73,15 @@ public final class Comparison implements AutoCloseable {
    */
   static VerificationParts parts(
       Wiring wiring, PipelineConfig pipeline, ScanLimiter limiter, Predicate<Stored> isRunning) {
-    TableView tables = wiring.tables(pipeline);
+    Optional<OwnedTables> owned = wiring.ownedTables(pipeline);
+    TableView tables = owned.isPresent() ? owned.get() : wiring.tables(pipeline);
     try {
       return new VerificationParts(
           wiring.store(pipeline),
           limiter.ofAllReads(wiring.changes(pipeline)),
           edits -> wiring.scope(pipeline, edits),
           tables,
+          () -> owned.map(it -> Owners.read(it.owners())),
           pipeline.keptRows(),
           pipeline.target().traits().commitDelay(),
           isRunning);

@@ -630,7 +630,7 @@ public final class SqlTableView implements OwnedTables {
   }
 
   @Override
-  public Optional<OwnerStore> owners() {
-    return Optional.of(new SqlOwnerStore(database, config.name(), pipeline));
+  public OwnerStore owners() {
+    return new SqlOwnerStore(database, config.name(), pipeline);
   }
 }

@@ -8,14 +8,15 @@ import dev.millrace.model.Finding;
 import dev.millrace.model.LastingSetting;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
+import dev.millrace.owner.OwnedTables;
 import dev.millrace.settings.DatabaseLogin;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.DocumentJson;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableParcel;
 import dev.millrace.table.TableUpgrade;
-import dev.millrace.table.TableView;
 import dev.millrace.targets.SinkContext;
+import dev.millrace.targets.TargetParts;
 import dev.millrace.targets.TargetTraits;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.crate.client.CratePing;
@@ -160,13 +161,17 @@ public record CrateTarget(
   }
 
   @Override
+  public TargetParts parts() {
+    return TableTarget.super.parts().withOwners(this::openTables);
+  }
+
+  @Override
   public Probe probe() {
     return new CratePing(settings(), Duration.ofMillis(Probe.TIMEOUT_MILLIS));
   }
 
-  @Override
-  public Optional<TableView> tables(String pipeline) {
-    return Optional.of(new CrateTableView(this, openStorage(pipeline), pipeline));
+  private OwnedTables openTables(String pipeline) {
+    return new CrateTableView(this, openStorage(pipeline), pipeline);
   }
 
   @Override

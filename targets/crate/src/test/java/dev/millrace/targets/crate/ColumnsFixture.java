@@ -65,7 +65,7 @@ abstract class ColumnsFixture extends CrateFixture {
 
   List<String> differingRows() {
     List<String> differing = new ArrayList<>(documents.keySet());
-    try (TableView view = config().tables("orders").orElseThrow()) {
+    try (TableView view = config().parts().tables().orElseThrow().open("orders")) {
       view.rows(
           ORDERS,
           documents.keySet(),

@@ -120,7 +120,7 @@ class CrateDeadLettersTest extends CrateFixture {
     List<String> letter =
         crate.query("SELECT version, code FROM " + table + " WHERE id = '1'").getFirst();
     deliver(sink, source.update(ORDERS, json("{_id: 1, n: 2}")));
-    try (TableView view = crate.config().tables("orders").orElseThrow()) {
+    try (TableView view = crate.config().parts().tables().orElseThrow().open("orders")) {
       assertThat(view.deadLetters(ORDERS, List.of("0", "1", "2"))).containsExactly("2");
       crate.run(
           "INSERT INTO %s (pipeline, database_name, collection_name, id, version, code) VALUES (?, ?, ?, ?, ?, ?)"

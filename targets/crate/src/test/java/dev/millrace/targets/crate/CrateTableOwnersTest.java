@@ -156,7 +156,7 @@ class CrateTableOwnersTest extends CrateFixture {
     crate.run(
         "INSERT INTO %s VALUES ('shop', 'orders', 'orders', '', ''), ('shop', 'items', 'items', '', 'drop')"
             .formatted(catalog));
-    try (var view = crate.config().tables("orders").orElseThrow()) {
+    try (var view = crate.config().parts().tables().orElseThrow().open("orders")) {
       assertThat(view.collections()).contains(ORDERS);
     }
 

@@ -194,7 +194,7 @@ class CrateUserTablesTest extends CrateFixture {
 
   private Map<String, Boolean> hasDocumentByKey() {
     Map<String, Boolean> shown = new HashMap<>();
-    try (TableView view = crate.config().tables("orders").orElseThrow()) {
+    try (TableView view = crate.config().parts().tables().orElseThrow().open("orders")) {
       view.rows(ORDERS, List.of("1", "2"), (key, row, version) -> shown.put(key, row != null));
     }
     return shown;

@@ -93,9 +93,8 @@ record IcebergTarget(CatalogSettings catalog, LakeOptions lake, TableOptions tab
     return new IcebergDeadLetterStore(new Lake(catalog, pipeline));
   }
 
-  @Override
-  public Optional<TableView> tables(String pipeline) {
-    return Optional.of(new IcebergTableView(settings(), pipeline));
+  private TableView openTables(String pipeline) {
+    return new IcebergTableView(settings(), pipeline);
   }
 
   @Override
@@ -117,7 +116,10 @@ record IcebergTarget(CatalogSettings catalog, LakeOptions lake, TableOptions tab
 
   @Override
   public TargetParts parts() {
-    return TargetParts.NONE.withPositions(this::positions).withDeadLetters(this::deadLetters);
+    return TargetParts.NONE
+        .withPositions(this::positions)
+        .withDeadLetters(this::deadLetters)
+        .withTables(this::openTables);
   }
 
   private Map<String, Set<String>> namedCollections() {

@@ -98,7 +98,8 @@ class ErasureTest extends LakeFixture {
       throws Exception {
     start(LIMIT + ", " + settings);
     commitWithSecret();
-    try (TableView audit = lake.target(LIMIT).tables(TestLake.PIPELINE).orElseThrow()) {
+    try (TableView audit =
+        lake.target(LIMIT).parts().tables().orElseThrow().open(TestLake.PIPELINE)) {
       assertThat(audit.count(ORDERS, 1_000)).hasValue(101);
       // The first turn empties an index of unknown age.
       commit();

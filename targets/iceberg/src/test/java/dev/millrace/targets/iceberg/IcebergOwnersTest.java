@@ -78,7 +78,8 @@ class IcebergOwnersTest extends LakeFixture {
         .asString()
         .contains("belongs to pipeline production");
     assertThat(lake.values("orders")).containsExactly("1 owner");
-    try (TableView view = lake.target(settings).tables(TestLake.PIPELINE).orElseThrow()) {
+    try (TableView view =
+        lake.target(settings).parts().tables().orElseThrow().open(TestLake.PIPELINE)) {
       assertThat(view.keys(ORDERS, null, 10)).isEmpty();
     }
   }

@@ -191,7 +191,7 @@ class IcebergTargetTest extends LakeFixture {
       write(source.insert(ORDERS, document));
     }
     commit();
-    try (TableView view = lake.target("").tables("shop").orElseThrow()) {
+    try (TableView view = lake.target("").parts().tables().orElseThrow().open("shop")) {
       assertThat(view.knownEqual(ORDERS, documents)).isEqualTo(documents.keySet());
       assertThat(view.keys(ORDERS, null, 10_000))
           .containsExactlyInAnyOrderElementsOf(documents.keySet());
@@ -204,7 +204,7 @@ class IcebergTargetTest extends LakeFixture {
     BsonDocument order = BsonDocument.parse("{_id: 0, value: 'a'}");
     commit(source.insert(ORDERS, order));
     lake.table("orders").updateSchema().deleteColumn("value").commit();
-    try (TableView view = lake.target("").tables("shop").orElseThrow()) {
+    try (TableView view = lake.target("").parts().tables().orElseThrow().open("shop")) {
       assertThat(view.knownEqual(ORDERS, Map.of("0", RawValue.of(order)))).isEmpty();
       assertThat(view.missingParts(ORDERS, RawValue.of(order)))
           .extracting(MissingPart::name)
@@ -236,7 +236,7 @@ class IcebergTargetTest extends LakeFixture {
         TestLake.foreignFile(
             table,
             List.of(rows.get(0), rows.get(1).copy("value", "edited"), rows.get(2), rows.get(2)));
-    try (TableView view = lake.target("").tables("shop").orElseThrow()) {
+    try (TableView view = lake.target("").parts().tables().orElseThrow().open("shop")) {
       assertThat(view.knownEqual(ORDERS, documents)).hasSize(3);
       table.newOverwrite().overwriteByRowFilter(Expressions.alwaysTrue()).addFile(edited).commit();
       assertThat(view.knownEqual(ORDERS, documents)).containsExactly("0");
@@ -246,7 +246,7 @@ class IcebergTargetTest extends LakeFixture {
       assertThat(shown).containsEntry("2", null);
     }
     table.io().deleteFile(edited.location());
-    try (TableView view = lake.target("").tables("shop").orElseThrow()) {
+    try (TableView view = lake.target("").parts().tables().orElseThrow().open("shop")) {
       assertThatThrownBy(() -> view.knownEqual(ORDERS, documents))
           .hasMessageContaining(edited.location());
     }

@@ -107,7 +107,7 @@ class TableMovesTest extends LakeFixture {
     assertThat(Stream.of("price", "count", "code", "Price_2").map(row::getField))
         .containsExactly(2.0, 0.5, "a", true);
     assertThat(lake.table("orders").schema().findField("rare")).isNotNull();
-    try (TableView view = lake.target("").tables(TestLake.PIPELINE).orElseThrow()) {
+    try (TableView view = lake.target("").parts().tables().orElseThrow().open(TestLake.PIPELINE)) {
       assertThat(view.knownEqual(ORDERS, Map.of("k", RawValue.of(RawBsonDocument.parse(document)))))
           .containsExactly("k");
     }

@@ -15,7 +15,6 @@ import dev.millrace.removal.internal.RemovableTarget;
 import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
-import dev.millrace.table.TableView;
 import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.Target;
 import dev.millrace.targets.Target.Exclusive;
@@ -96,7 +95,11 @@ record KafkaTarget(
 
   @Override
   public TargetParts parts() {
-    return TargetParts.NONE.withPositions(this::positions).withDeadLetters(this::deadLetters);
+    TargetParts parts =
+        TargetParts.NONE.withPositions(this::positions).withDeadLetters(this::deadLetters);
+    return value == ValueForm.DOCUMENT
+        ? parts.withTables(pipeline -> new KafkaTableView(this, pipeline))
+        : parts;
   }
 
   private List<LastingSetting> lastingSettings() {
@@ -118,13 +121,6 @@ record KafkaTarget(
 
   private DeadLetterStore deadLetters(String pipeline) {
     return new KafkaDeadLetterStore(this);
-  }
-
-  @Override
-  public Optional<TableView> tables(String pipeline) {
-    return value == ValueForm.DOCUMENT
-        ? Optional.of(new KafkaTableView(this, pipeline))
-        : Optional.empty();
   }
 
   @Override

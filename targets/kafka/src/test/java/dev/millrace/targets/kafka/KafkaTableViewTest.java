@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @SystemTest
 class KafkaTableViewTest extends PipelineFixture {
   private TableView view() {
-    return config.tables("test").orElseThrow();
+    return config.parts().tables().orElseThrow().open("test");
   }
 
   private static Map<String, String> rows(TableView view, Namespace namespace) {
@@ -145,6 +145,6 @@ class KafkaTableViewTest extends PipelineFixture {
 
   @Test
   void showsNoTopicsOfEvents() {
-    assertThat(config(ValueForm.EVENT).tables("test")).isEmpty();
+    assertThat(config(ValueForm.EVENT).parts().tables()).isEmpty();
   }
 }

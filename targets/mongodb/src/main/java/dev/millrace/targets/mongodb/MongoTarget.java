@@ -14,13 +14,13 @@ import dev.millrace.model.Finding;
 import dev.millrace.model.LastingSetting;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
+import dev.millrace.owner.OwnedTables;
 import dev.millrace.removal.internal.RemovableTarget;
 import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
 import dev.millrace.source.mongo.MongoPing;
 import dev.millrace.table.TableOptions;
-import dev.millrace.table.TableView;
 import dev.millrace.targets.Cutover;
 import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.Target;
@@ -184,12 +184,14 @@ public record MongoTarget(
 
   @Override
   public TargetParts parts() {
-    return TargetParts.NONE.withPositions(this::positions).withDeadLetters(this::deadLetters);
+    return TargetParts.NONE
+        .withPositions(this::positions)
+        .withDeadLetters(this::deadLetters)
+        .withOwners(this::openTables);
   }
 
-  @Override
-  public Optional<TableView> tables(String pipeline) {
-    return Optional.of(new MongoTableView(settings(), pipeline));
+  private OwnedTables openTables(String pipeline) {
+    return new MongoTableView(settings(), pipeline);
   }
 
   @Override

@@ -67,7 +67,7 @@ class MongoProofsTest {
               Map.of(source.getName(), target.getName()),
               "millrace",
               false);
-      try (TableView view = config.tables("shop").orElseThrow()) {
+      try (TableView view = config.parts().tables().orElseThrow().open("shop")) {
         Proofs proofs = view.proofs().orElseThrow();
         Map<Namespace, Proof.Mark> now =
             proofs.mark(

@@ -29,7 +29,11 @@ class MongoTableViewTest {
   private final Namespace name = new Namespace(database.getName(), "items");
   private final Secret uri = new Secret(Lab.mongo().uri());
   private final TableView view =
-      new MongoTarget(uri, uri, Map.of(), database.getName(), false).tables("shop").orElseThrow();
+      new MongoTarget(uri, uri, Map.of(), database.getName(), false)
+          .parts()
+          .tables()
+          .orElseThrow()
+          .open("shop");
 
   @AfterEach
   void end() {

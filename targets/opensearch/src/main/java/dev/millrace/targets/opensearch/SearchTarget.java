@@ -13,11 +13,11 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
 import dev.millrace.model.RawValue;
+import dev.millrace.owner.OwnedTables;
 import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.TableName;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;
-import dev.millrace.table.TableView;
 import dev.millrace.table.internal.rules.RowSettings;
 import dev.millrace.targets.ColumnTarget;
 import dev.millrace.targets.RebuildableTarget;
@@ -159,9 +159,8 @@ public record SearchTarget(
     return new SearchHttp(cluster, names.state());
   }
 
-  @Override
-  public Optional<TableView> tables(String pipeline) {
-    return Optional.of(new SearchView(this, openStorage(pipeline), pipeline));
+  private OwnedTables openTables(String pipeline) {
+    return new SearchView(this, openStorage(pipeline), pipeline);
   }
 
   /** A field's type changes only in a rebuild. */
@@ -202,7 +201,10 @@ public record SearchTarget(
 
   @Override
   public TargetParts parts() {
-    return TableTarget.super.parts().withPositionKeeper(this::positions);
+    return TableTarget.super
+        .parts()
+        .withPositionKeeper(this::positions)
+        .withOwners(this::openTables);
   }
 
   @Override

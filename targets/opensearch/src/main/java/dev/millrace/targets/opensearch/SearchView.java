@@ -3,7 +3,6 @@ package dev.millrace.targets.opensearch;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.internal.log.Remark;
-import dev.millrace.internal.log.TableRemarks;
 import dev.millrace.json.BsonBytes;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.model.Failure;
@@ -39,7 +38,7 @@ import java.util.stream.Stream;
  * Reads indexes for comparisons. If an index changes documents, as an ingest pipeline does, it
  * compares the hashes that Millrace has stored in them.
  */
-final class SearchView extends StorageView implements TableRemarks {
+final class SearchView extends StorageView {
   private final SearchStorage storage;
   private final IndexNames names;
   private final boolean isNative;
@@ -68,7 +67,7 @@ final class SearchView extends StorageView implements TableRemarks {
   /** Throws if another pipeline writes the collection's index. */
   void refuseForeign(Namespace collection) {
     index(collection).forEach(names.mark()::refuseForeign);
-    List<Writer> others = Owners.read(owners().orElseThrow()).othersOf(collection);
+    List<Writer> others = Owners.read(owners()).othersOf(collection);
     if (!others.isEmpty()) {
       throw Failure.fatal(
           OwnerMessages.FOREIGN,

@@ -2,7 +2,6 @@ package dev.millrace.targets.opensearch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.internal.log.TableRemarks;
 import dev.millrace.lab.SearchServer.Product;
 import dev.millrace.model.Finding;
 import dev.millrace.table.TableView;
@@ -47,9 +46,8 @@ class LateEmbeddingsTest extends SearchFixture {
     fillInOneEmbedding();
     String cure = "`millrace rebuild shop.orders`";
     assertThat(check()).singleElement().asString().contains("MR-SEARCH-VECTORS", cure);
-    try (TableView view = target.tables("test").orElseThrow()) {
-      assertThat(((TableRemarks) view).remarksOn(ORDERS::equals))
-          .anyMatch(it -> it.toString().contains(cure));
+    try (TableView view = target.parts().tables().orElseThrow().open("test")) {
+      assertThat(view.remarksOn(ORDERS::equals)).anyMatch(it -> it.toString().contains(cure));
       assertThat(view.unexpectedNames(ORDERS::equals)).isEmpty();
     }
 

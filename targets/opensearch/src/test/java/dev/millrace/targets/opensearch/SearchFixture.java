@@ -136,14 +136,14 @@ abstract class SearchFixture {
 
   /** The fields that Millrace names, with their numbers of documents. */
   Map<String, Long> named() {
-    try (TableView view = target.tables("test").orElseThrow()) {
+    try (TableView view = target.parts().tables().orElseThrow().open("test")) {
       return MissingValues.byField(view.countMissingValues(ORDERS).orElseThrow());
     }
   }
 
   /** The documents that {@code verify} would report, by their keys. */
   Set<String> differing(Collection<BsonDocument> documents) {
-    try (TableView view = target.tables("test").orElseThrow()) {
+    try (TableView view = target.parts().tables().orElseThrow().open("test")) {
       Map<String, BsonDocument> expected = new HashMap<>();
       for (BsonDocument document : documents) {
         JsonBuffer json = new JsonBuffer();

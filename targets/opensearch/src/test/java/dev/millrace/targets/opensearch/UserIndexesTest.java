@@ -125,7 +125,7 @@ class UserIndexesTest extends SearchFixture {
     live.call("PUT ~orders/_doc/e", "{}");
     live.call("PUT ~orders/_doc/copy", live.call("GET ~orders/_source/d").toString());
 
-    try (TableView view = target.tables("test").orElseThrow()) {
+    try (TableView view = target.parts().tables().orElseThrow().open("test")) {
       List<String> keys = new ArrayList<>(view.keys(ORDERS, null, 2));
       keys.addAll(view.keys(ORDERS, keys.getLast(), 2));
       keys.addAll(view.keys(ORDERS, keys.getLast(), 3));

@@ -7,6 +7,7 @@ import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
+import dev.millrace.owner.OwnedTables;
 import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.settings.DatabaseLogin;
 import dev.millrace.settings.Secret;
@@ -22,7 +23,6 @@ import dev.millrace.table.ColumnType;
 import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;
-import dev.millrace.table.TableView;
 import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.TargetParts;
 import dev.millrace.targets.TargetTraits;
@@ -115,7 +115,10 @@ public record PostgresTarget(
 
   @Override
   public TargetParts parts() {
-    return TargetParts.NONE.withPositions(this::positions).withDeadLetters(this::deadLetters);
+    return TargetParts.NONE
+        .withPositions(this::positions)
+        .withDeadLetters(this::deadLetters)
+        .withOwners(this::openTables);
   }
 
   @Override
@@ -131,11 +134,10 @@ public record PostgresTarget(
     return new SqlDeadLetterStore(PostgresDatabase.open(this, pipeline), pipeline);
   }
 
-  @Override
-  public Optional<TableView> tables(String pipeline) {
+  private OwnedTables openTables(String pipeline) {
     PostgresDatabase database = PostgresDatabase.open(this, pipeline);
-    return Optional.of(
-        new SqlTableView(database, tables, database.rowKey(), pipeline, () -> tables(pipeline)));
+    return new SqlTableView(
+        database, tables, database.rowKey(), pipeline, () -> Optional.of(openTables(pipeline)));
   }
 
   @Override

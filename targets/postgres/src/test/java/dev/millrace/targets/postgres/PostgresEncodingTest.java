@@ -102,7 +102,7 @@ class PostgresEncodingTest {
       }
     }
     Namespace tea = new Namespace("shop", "čaj");
-    try (TableView view = config.tables("p").orElseThrow();
+    try (TableView view = config.parts().tables().orElseThrow().open("p");
         CheckpointStore store = config.parts().positions().orElseThrow().open("p")) {
       assertThat(view.isBehind(tea)).isFalse();
       AuditStore audit = (AuditStore) store;

@@ -84,7 +84,8 @@ class PostgresLargeTableTest extends ColumnFixture {
 
     assertRows("orders WHERE deleted_at IS NOT NULL", ROWS - 2);
     List<String> alive = lines("SELECT id FROM orders WHERE deleted_at IS NULL ORDER BY id");
-    try (TableView view = target("{soft_deletes: true}").tables("orders").orElseThrow()) {
+    try (TableView view =
+        target("{soft_deletes: true}").parts().tables().orElseThrow().open("orders")) {
       assertThat(view.count(ORDERS, ROWS)).hasValue(2);
       assertThat(view.count(ORDERS, 1)).hasValue(1);
       assertThat(view.keys(ORDERS, null, 10)).isEqualTo(alive);

@@ -108,7 +108,7 @@ final class PostgresSchema implements FreshDatabase {
 
   @Override
   public TableView view(TableOptions tables, String pipeline) {
-    return config(tables).tables(pipeline).orElseThrow();
+    return config(tables).parts().tables().orElseThrow().open(pipeline);
   }
 
   @Override

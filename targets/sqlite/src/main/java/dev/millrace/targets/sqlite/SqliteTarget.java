@@ -7,6 +7,7 @@ import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
+import dev.millrace.owner.OwnedTables;
 import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.sink.Sink;
 import dev.millrace.sql.SqlDeadLetterStore;
@@ -19,7 +20,6 @@ import dev.millrace.table.ColumnType;
 import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;
-import dev.millrace.table.TableView;
 import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.TargetParts;
 import dev.millrace.targets.TargetTraits;
@@ -98,15 +98,13 @@ public record SqliteTarget(Path file, TableOptions tables) implements SqlTarget 
         : new NoDeadLetters();
   }
 
-  @Override
-  public Optional<TableView> tables(String pipeline) {
-    return Optional.of(
-        new SqlTableView(
-            SqliteFile.openToRead(file),
-            tables,
-            CanonicalKey::of,
-            pipeline,
-            () -> tables(pipeline)));
+  private OwnedTables openTables(String pipeline) {
+    return new SqlTableView(
+        SqliteFile.openToRead(file),
+        tables,
+        CanonicalKey::of,
+        pipeline,
+        () -> Optional.of(openTables(pipeline)));
   }
 
   @Override
@@ -123,7 +121,10 @@ public record SqliteTarget(Path file, TableOptions tables) implements SqlTarget 
 
   @Override
   public TargetParts parts() {
-    return TargetParts.NONE.withPositions(this::positions).withDeadLetters(this::deadLetters);
+    return TargetParts.NONE
+        .withPositions(this::positions)
+        .withDeadLetters(this::deadLetters)
+        .withOwners(this::openTables);
   }
 
   @Override

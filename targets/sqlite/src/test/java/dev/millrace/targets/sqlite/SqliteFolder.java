@@ -42,7 +42,7 @@ record SqliteFolder(Path folder) implements FreshDatabase {
 
   @Override
   public TableView view(TableOptions tables, String pipeline) {
-    return new SqliteTarget(file(), tables).tables(pipeline).orElseThrow();
+    return new SqliteTarget(file(), tables).parts().tables().orElseThrow().open(pipeline);
   }
 
   @Override

@@ -45,7 +45,7 @@ public final class SearchDemo implements DemoTargetType {
   /** Reads the documents of all indexes. */
   public static SinkImage image(SearchTarget target) {
     SinkImage image = new SinkImage();
-    try (TableView view = target.tables("demo").orElseThrow()) {
+    try (TableView view = target.parts().tables().orElseThrow().open("demo")) {
       for (Namespace name : view.collections()) {
         MongoNamespace collection = new MongoNamespace(name.database(), name.collection());
         Stream.iterate(

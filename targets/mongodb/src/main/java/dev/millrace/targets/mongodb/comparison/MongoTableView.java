@@ -293,8 +293,8 @@ public final class MongoTableView implements OwnedTables {
   }
 
   @Override
-  public Optional<OwnerStore> owners() {
-    return Optional.of(new MongoOwnerStore(target, config, pipeline));
+  public OwnerStore owners() {
+    return new MongoOwnerStore(target, config, pipeline);
   }
 
   @Override
