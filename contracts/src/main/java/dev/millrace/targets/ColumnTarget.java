@@ -2,16 +2,11 @@ package dev.millrace.targets;
 
 import dev.millrace.model.Namespace;
 import dev.millrace.table.DeclaredTypes;
-import dev.millrace.table.TableUpgrade;
 import java.util.List;
 import java.util.Optional;
 
 /** A target that stores fields in typed columns. */
 public interface ColumnTarget extends Target {
-
-  /** Opens the migration that adds columns to tables of whole documents; empty if there is none. */
-  @Override
-  Optional<TableUpgrade> upgrade(String pipeline);
 
   /**
    * Names a setting that would suit these collections better. {@code millrace copy} prints it

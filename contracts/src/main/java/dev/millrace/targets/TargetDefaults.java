@@ -3,9 +3,7 @@ package dev.millrace.targets;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
-import dev.millrace.table.ColumnType;
 import dev.millrace.table.DeclaredTypes;
-import dev.millrace.table.TableUpgrade;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -52,23 +50,6 @@ public interface TargetDefaults {
    */
   default Optional<Cutover> cutover(String pipeline, Cutover.Followed source) {
     return Optional.empty();
-  }
-
-  /** See {@link ColumnTarget}. */
-  default Optional<TableUpgrade> upgrade(String pipeline) {
-    return Optional.empty();
-  }
-
-  /**
-   * Opens the upgrade as if the setting {@code types} had these types too. The columns keep them
-   * afterwards, without the setting.
-   *
-   * @param types by collection and field path
-   * @return empty if the target cannot change the types of columns
-   */
-  default Optional<TableUpgrade> upgrade(
-      String pipeline, Map<Namespace, Map<String, ColumnType>> types) {
-    return types.isEmpty() ? upgrade(pipeline) : Optional.empty();
   }
 
   /**

@@ -5,8 +5,12 @@ import dev.millrace.checkpoint.internal.AdoptingStore;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.internal.Internal;
 import dev.millrace.internal.PartSet;
+import dev.millrace.model.Namespace;
 import dev.millrace.owner.OwnedTables;
+import dev.millrace.table.ColumnType;
+import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -61,6 +65,16 @@ public final class TargetParts {
     OwnedTables open(String pipeline);
   }
 
+  /** Opens the migration of {@code millrace tables upgrade}, which adds and retypes columns. */
+  @FunctionalInterface
+  public interface Upgrades {
+    /**
+     * @param types by collection and field path, as if the setting {@code types} had them too. The
+     *     columns keep them afterwards, without the setting
+     */
+    TableUpgrade open(String pipeline, Map<Namespace, Map<String, ColumnType>> types);
+  }
+
   private TargetParts(PartSet parts) {
     this.parts = parts;
   }
@@ -110,6 +124,14 @@ public final class TargetParts {
   /** Also sets {@link #tables}, so that both open the same view. */
   public TargetParts withOwners(Owners part) {
     return new TargetParts(parts.with(Owners.class, part).with(Tables.class, part::open));
+  }
+
+  public Optional<Upgrades> upgrades() {
+    return parts.find(Upgrades.class);
+  }
+
+  public TargetParts withUpgrades(Upgrades part) {
+    return new TargetParts(parts.with(Upgrades.class, part));
   }
 
   /** The interfaces of the parts that are present. */

@@ -484,7 +484,9 @@ public final class Wiring {
   public Optional<TableUpgrade> upgrade(
       PipelineConfig pipeline, Map<Namespace, Map<String, ColumnType>> types) {
     Optional<TableUpgrade> upgrade =
-        MongoFailures.opened("the target", () -> pipeline.target().upgrade(pipeline.name(), types));
+        MongoFailures.opened(
+            "the target",
+            () -> pipeline.target().parts().upgrades().map(it -> it.open(pipeline.name(), types)));
     Scope scope = pipeline.source().scope(Set.of());
     upgrade.ifPresent(it -> {
       it.limitTo(scope::includes);

@@ -5,7 +5,6 @@ import static dev.millrace.targets.TargetTraits.Flag.SHOWS_COLUMN_GAPS;
 import dev.millrace.model.Finding;
 import dev.millrace.sink.Sink;
 import dev.millrace.table.DeclaredTypes;
-import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.internal.rules.ColumnSettings;
 import dev.millrace.targets.ColumnTarget;
 import dev.millrace.targets.SinkContext;
@@ -13,8 +12,6 @@ import dev.millrace.targets.Target;
 import dev.millrace.targets.TargetTraits;
 import dev.millrace.targets.Trial;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 
 /**
  * A target that stores fields in typed columns. {@code DeclaredTypes} supplies the types of the
@@ -42,14 +39,5 @@ public interface TargetWithColumns extends TargetWithTables, ColumnTarget, Colum
   @Override
   default List<Finding> check(Trial trial, DeclaredTypes types) {
     return with(types).check(trial);
-  }
-
-  /**
-   * Opens the migration for {@code millrace tables upgrade}, which adds typed columns to tables
-   * that store only whole documents. This overload specifies no additional column types.
-   */
-  @Override
-  default Optional<TableUpgrade> upgrade(String pipeline) {
-    return upgrade(pipeline, Map.of());
   }
 }

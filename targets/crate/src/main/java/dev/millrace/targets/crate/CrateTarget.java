@@ -162,7 +162,7 @@ public record CrateTarget(
 
   @Override
   public TargetParts parts() {
-    return TableTarget.super.parts().withOwners(this::openTables);
+    return TableTarget.super.parts().withOwners(this::openTables).withUpgrades(this::upgrade);
   }
 
   @Override
@@ -174,14 +174,7 @@ public record CrateTarget(
     return new CrateTableView(this, openStorage(pipeline), pipeline);
   }
 
-  @Override
-  public Optional<TableUpgrade> upgrade(String pipeline) {
-    return upgrade(pipeline, Map.of());
-  }
-
-  @Override
-  public Optional<TableUpgrade> upgrade(
-      String pipeline, Map<Namespace, Map<String, ColumnType>> types) {
-    return Optional.of(new CrateTableUpgrade(settings(), pipeline, types));
+  private TableUpgrade upgrade(String pipeline, Map<Namespace, Map<String, ColumnType>> types) {
+    return new CrateTableUpgrade(settings(), pipeline, types);
   }
 }

@@ -30,7 +30,7 @@ class CrateColumnsTest extends ColumnsFixture {
 
   private int upgrade(
       CrateTarget config, Map<Namespace, Map<String, ColumnType>> types, int steps) {
-    try (TableUpgrade upgrade = config.upgrade("orders", types).orElseThrow()) {
+    try (TableUpgrade upgrade = config.parts().upgrades().orElseThrow().open("orders", types)) {
       List<TableUpgrade.Part> parts = upgrade.left();
       for (TableUpgrade.Part part : parts) {
         int left = steps;
@@ -169,15 +169,18 @@ class CrateColumnsTest extends ColumnsFixture {
     try (TableUpgrade lossy =
         crate
             .config()
-            .upgrade("orders", Map.of(ORDERS, Map.of("mixed", ColumnType.TEXT)))
-            .orElseThrow()) {
+            .parts()
+            .upgrades()
+            .orElseThrow()
+            .open("orders", Map.of(ORDERS, Map.of("mixed", ColumnType.TEXT)))) {
       assertFails("MR-CRATE-REFUSED", lossy::left);
     }
 
     CrateTarget renamed =
         crate.config(
             new TableOptions(JsonMode.RELAXED, new TableName("new_{collection}"), false, false));
-    try (TableUpgrade ofAnotherPipeline = renamed.upgrade("other").orElseThrow()) {
+    try (TableUpgrade ofAnotherPipeline =
+        renamed.parts().upgrades().orElseThrow().open("other", Map.of())) {
       ofAnotherPipeline.limitTo(any -> false);
       assertThat(ofAnotherPipeline.left()).isEmpty();
     }
@@ -207,7 +210,8 @@ class CrateColumnsTest extends ColumnsFixture {
   }
 
   private void assertUpgrades(long rows) {
-    try (TableUpgrade upgrade = crate.config().upgrade("orders").orElseThrow()) {
+    try (TableUpgrade upgrade =
+        crate.config().parts().upgrades().orElseThrow().open("orders", Map.of())) {
       TableUpgrade.Part part = upgrade.left().getFirst();
       assertThat(part.rows()).isEqualTo(rows);
       assertThat(LongStream.generate(() -> upgrade.step(FIRST, part)).takeWhile(it -> it > 0).sum())

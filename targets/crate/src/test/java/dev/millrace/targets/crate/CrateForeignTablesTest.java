@@ -196,7 +196,7 @@ class CrateForeignTablesTest extends CrateFixture {
     CrateTarget next = config(name, OnForeignTable.REFUSE);
     String advice = CrateCheck.names(next, "orders", both).getFirst().message();
     assertThat(advice).contains("millrace tables upgrade");
-    try (TableUpgrade upgrade = next.upgrade("orders").orElseThrow()) {
+    try (TableUpgrade upgrade = next.parts().upgrades().orElseThrow().open("orders", Map.of())) {
       upgrade.left().forEach(part -> assertThat(upgrade.step(FIRST, part)).isZero());
     }
     assertThat(CrateCheck.names(next, "orders", both)).isEmpty();

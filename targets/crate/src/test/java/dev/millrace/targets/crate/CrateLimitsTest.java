@@ -10,6 +10,7 @@ import dev.millrace.sink.Sink;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -54,7 +55,8 @@ class CrateLimitsTest extends ColumnsFixture {
     write(sink, "{_id: 99, country: 'DE'}");
     assertThat(select("data['country']")).endsWith("DE");
 
-    try (TableUpgrade upgrade = config(true).upgrade("orders").orElseThrow()) {
+    try (TableUpgrade upgrade =
+        config(true).parts().upgrades().orElseThrow().open("orders", Map.of())) {
       TableUpgrade.Part part = upgrade.left().getFirst();
       assertThat(LongStream.generate(() -> upgrade.step(FIRST, part)).takeWhile(it -> it > 0).sum())
           .isEqualTo(documents.size());

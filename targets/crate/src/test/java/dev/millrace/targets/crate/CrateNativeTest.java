@@ -69,7 +69,7 @@ class CrateNativeTest extends ColumnsFixture {
   /** Returns the number of tables that needed the upgrade. */
   private int upgrade(int steps, Map<String, ColumnType> types) {
     try (TableUpgrade upgrade =
-        config(true).upgrade("orders", Map.of(ORDERS, types)).orElseThrow()) {
+        config(true).parts().upgrades().orElseThrow().open("orders", Map.of(ORDERS, types))) {
       upgrade.sampleWith(any -> documents.values().stream().map(RawValue::of).toList());
       List<TableUpgrade.Part> parts = upgrade.left();
       for (TableUpgrade.Part part : parts) {

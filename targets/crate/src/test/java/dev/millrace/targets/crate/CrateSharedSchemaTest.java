@@ -11,6 +11,7 @@ import dev.millrace.targets.crate.client.CrateHttp;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Patience;
 import java.net.http.HttpClient;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -93,7 +94,8 @@ class CrateSharedSchemaTest extends CrateFixture {
     deliver(
         fenced(crate.config(TableOptions.USUAL.named(new TableName("old")))),
         source.insert(ORDERS, doc(1, "shop")));
-    try (TableUpgrade upgrade = crate.config().upgrade("orders").orElseThrow()) {
+    try (TableUpgrade upgrade =
+        crate.config().parts().upgrades().orElseThrow().open("orders", Map.of())) {
       TableUpgrade.Part rename = upgrade.left().getFirst();
       deliver(otherPipeline(), source.insert(RIVAL, doc(1, "archive")));
 

@@ -16,6 +16,7 @@ import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Patience;
 import java.net.http.HttpClient;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -208,7 +209,7 @@ class CrateTableOwnersTest extends CrateFixture {
   void anUpgradeLeavesATableThatThePipelineHasLost() {
     deliver(started(), source.insert(ORDERS, doc(1, "a")));
     CrateTarget renaming = crate.config(TableOptions.USUAL.named(new TableName("next")));
-    try (var upgrade = renaming.upgrade("orders").orElseThrow()) {
+    try (var upgrade = renaming.parts().upgrades().orElseThrow().open("orders", Map.of())) {
       var rename = upgrade.left().getFirst();
 
       Guards.seizing(otherPipeline(crate.config()), ORDERS);

@@ -97,10 +97,8 @@ record IcebergTarget(CatalogSettings catalog, LakeOptions lake, TableOptions tab
     return new IcebergTableView(settings(), pipeline);
   }
 
-  @Override
-  public Optional<TableUpgrade> upgrade(
-      String pipeline, Map<Namespace, Map<String, ColumnType>> types) {
-    return Optional.of(new IcebergUpgrade(settings(), pipeline, types));
+  private TableUpgrade upgrade(String pipeline, Map<Namespace, Map<String, ColumnType>> types) {
+    return new IcebergUpgrade(settings(), pipeline, types);
   }
 
   @Override
@@ -119,7 +117,8 @@ record IcebergTarget(CatalogSettings catalog, LakeOptions lake, TableOptions tab
     return TargetParts.NONE
         .withPositions(this::positions)
         .withDeadLetters(this::deadLetters)
-        .withTables(this::openTables);
+        .withTables(this::openTables)
+        .withUpgrades(this::upgrade);
   }
 
   private Map<String, Set<String>> namedCollections() {

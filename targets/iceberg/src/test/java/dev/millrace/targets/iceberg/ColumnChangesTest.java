@@ -165,8 +165,10 @@ class ColumnChangesTest extends LakeFixture {
     commit(put("{_id: 1, n: 1}"), put("{_id: 2, n: 2.5}"));
     upgrade(
         lake.target("")
-            .upgrade(TestLake.PIPELINE, Map.of(ORDERS, Map.of("n", ColumnType.NUMBER)))
-            .orElseThrow());
+            .parts()
+            .upgrades()
+            .orElseThrow()
+            .open(TestLake.PIPELINE, Map.of(ORDERS, Map.of("n", ColumnType.NUMBER))));
     assertThat(column("n")).containsExactly(1.0, 2.5);
     startWithoutSnapshot("");
     snapshot("{_id: 1, n: 1}");

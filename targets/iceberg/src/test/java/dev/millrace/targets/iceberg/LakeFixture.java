@@ -91,7 +91,8 @@ abstract class LakeFixture {
 
   /** Stops the sink, and runs {@code tables upgrade}. */
   final void upgrade(String settings) {
-    upgrade(lake.target(settings).upgrade(TestLake.PIPELINE).orElseThrow());
+    upgrade(
+        lake.target(settings).parts().upgrades().orElseThrow().open(TestLake.PIPELINE, Map.of()));
   }
 
   final void upgrade(TableUpgrade upgrade) {

@@ -17,7 +17,6 @@ import dev.millrace.owner.OwnedTables;
 import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.TableName;
 import dev.millrace.table.TableOptions;
-import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.internal.rules.RowSettings;
 import dev.millrace.targets.ColumnTarget;
 import dev.millrace.targets.RebuildableTarget;
@@ -161,12 +160,6 @@ public record SearchTarget(
 
   private OwnedTables openTables(String pipeline) {
     return new SearchView(this, openStorage(pipeline), pipeline);
-  }
-
-  /** A field's type changes only in a rebuild. */
-  @Override
-  public Optional<TableUpgrade> upgrade(String pipeline) {
-    return Optional.empty();
   }
 
   @Override

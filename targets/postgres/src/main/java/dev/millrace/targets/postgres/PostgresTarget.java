@@ -118,7 +118,8 @@ public record PostgresTarget(
     return TargetParts.NONE
         .withPositions(this::positions)
         .withDeadLetters(this::deadLetters)
-        .withOwners(this::openTables);
+        .withOwners(this::openTables)
+        .withUpgrades(this::upgrade);
   }
 
   @Override
@@ -140,12 +141,9 @@ public record PostgresTarget(
         database, tables, database.rowKey(), pipeline, () -> Optional.of(openTables(pipeline)));
   }
 
-  @Override
-  public Optional<TableUpgrade> upgrade(
-      String pipeline, Map<Namespace, Map<String, ColumnType>> types) {
-    return Optional.of(
-        new SqlTableUpgrade(
-            PostgresDatabase.open(this, pipeline), tables.withTypes(types), pipeline));
+  private TableUpgrade upgrade(String pipeline, Map<Namespace, Map<String, ColumnType>> types) {
+    return new SqlTableUpgrade(
+        PostgresDatabase.open(this, pipeline), tables.withTypes(types), pipeline);
   }
 
   @Override

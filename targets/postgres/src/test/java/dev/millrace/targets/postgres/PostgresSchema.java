@@ -113,7 +113,7 @@ final class PostgresSchema implements FreshDatabase {
 
   @Override
   public TableUpgrade upgrade(TableOptions tables, String pipeline) {
-    return config(tables).upgrade(pipeline).orElseThrow();
+    return config(tables).parts().upgrades().orElseThrow().open(pipeline, Map.of());
   }
 
   /**

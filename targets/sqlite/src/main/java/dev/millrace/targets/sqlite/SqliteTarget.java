@@ -107,11 +107,8 @@ public record SqliteTarget(Path file, TableOptions tables) implements SqlTarget 
         () -> Optional.of(openTables(pipeline)));
   }
 
-  @Override
-  public Optional<TableUpgrade> upgrade(
-      String pipeline, Map<Namespace, Map<String, ColumnType>> types) {
-    return Optional.of(
-        new SqlTableUpgrade(SqliteFile.openExisting(file), tables.withTypes(types), pipeline));
+  private TableUpgrade upgrade(String pipeline, Map<Namespace, Map<String, ColumnType>> types) {
+    return new SqlTableUpgrade(SqliteFile.openExisting(file), tables.withTypes(types), pipeline);
   }
 
   @Override
@@ -124,7 +121,8 @@ public record SqliteTarget(Path file, TableOptions tables) implements SqlTarget 
     return TargetParts.NONE
         .withPositions(this::positions)
         .withDeadLetters(this::deadLetters)
-        .withOwners(this::openTables);
+        .withOwners(this::openTables)
+        .withUpgrades(this::upgrade);
   }
 
   @Override

@@ -17,6 +17,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
+import java.util.Map;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.bson.BsonDocument;
 
@@ -47,7 +48,11 @@ record SqliteFolder(Path folder) implements FreshDatabase {
 
   @Override
   public TableUpgrade upgrade(TableOptions tables, String pipeline) {
-    return new SqliteTarget(file(), tables).upgrade(pipeline).orElseThrow();
+    return new SqliteTarget(file(), tables)
+        .parts()
+        .upgrades()
+        .orElseThrow()
+        .open(pipeline, Map.of());
   }
 
   @Override
