@@ -75,6 +75,12 @@ public final class TargetParts {
     TableUpgrade open(String pipeline, Map<Namespace, Map<String, ColumnType>> types);
   }
 
+  /** Opens the rebuild of one collection's index, and changes nothing. */
+  @FunctionalInterface
+  public interface Rebuilds {
+    Rebuild open(String pipeline, Namespace collection);
+  }
+
   private TargetParts(PartSet parts) {
     this.parts = parts;
   }
@@ -132,6 +138,14 @@ public final class TargetParts {
 
   public TargetParts withUpgrades(Upgrades part) {
     return new TargetParts(parts.with(Upgrades.class, part));
+  }
+
+  public Optional<Rebuilds> rebuilds() {
+    return parts.find(Rebuilds.class);
+  }
+
+  public TargetParts withRebuilds(Rebuilds part) {
+    return new TargetParts(parts.with(Rebuilds.class, part));
   }
 
   /** The interfaces of the parts that are present. */

@@ -20,9 +20,9 @@ import dev.millrace.model.MissingField.Cause;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.MissingValues;
 import dev.millrace.table.TableView;
-import dev.millrace.targets.RebuildableTarget;
-import dev.millrace.targets.RebuildableTarget.Rebuild;
-import dev.millrace.targets.RebuildableTarget.State;
+import dev.millrace.targets.Rebuild;
+import dev.millrace.targets.Rebuild.State;
+import dev.millrace.targets.TargetParts;
 import dev.millrace.verify.MissingValueReport;
 import dev.millrace.wiring.Wiring;
 import java.io.IOException;
@@ -100,14 +100,15 @@ public final class RebuildCommand implements Callable<Integer> {
     Optional<String> definition = Optional.ofNullable(mapping).map(RebuildCommand::read);
     MillraceConfig config = options.load(console, LogConfig.Level.WARN);
     PipelineConfig pipeline = ConfigFileOptions.one(config, pipelineOption.pipeline());
-    if (!(pipeline.target() instanceof RebuildableTarget target)) {
+    TargetParts.Rebuilds rebuilds = pipeline.target().parts().rebuilds().orElse(null);
+    if (rebuilds == null) {
       throw CommandFailure.usage(
           "the target of pipeline %s has no search indexes. To change the columns of tables, run `millrace tables upgrade`"
               .formatted(pipeline.name()));
     }
     Namespace collection = collectionIn(pipeline.source().database());
     if (cancels) {
-      try (Rebuild rebuild = target.rebuild(pipeline.name(), collection)) {
+      try (Rebuild rebuild = rebuilds.open(pipeline.name(), collection)) {
         console
             .out()
             .println(
@@ -119,7 +120,7 @@ public final class RebuildCommand implements Callable<Integer> {
       // The new index is created before the request starts the pipeline.
       OwnerSettings.of(new Wiring(config), pipeline).requireSame();
     }
-    try (Rebuild rebuild = target.rebuild(pipeline.name(), collection);
+    try (Rebuild rebuild = rebuilds.open(pipeline.name(), collection);
         InstanceRequests requests =
             InstanceRequests.about(pipeline.name(), config, options, console)) {
       String index = rebuild.begin(definition, isFresh);

@@ -19,7 +19,6 @@ import dev.millrace.progress.Wording;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableUpgrade.Part;
-import dev.millrace.targets.RebuildableTarget;
 import dev.millrace.wiring.Wiring;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -144,7 +143,7 @@ final class TablesUpgrade implements Callable<Integer> {
                 CommandFailure.usage(
                     "the target of pipeline %s has no tables with columns for fields"
                             .formatted(pipeline.name())
-                        + (pipeline.target() instanceof RebuildableTarget
+                        + (pipeline.target().parts().rebuilds().isPresent()
                             ? ". To change a mapping, run `millrace rebuild NAME`"
                             : "")));
     if (!joined.isEmpty() && !upgrade.join(joined)) {

@@ -19,7 +19,7 @@ import dev.millrace.table.TableName;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.internal.rules.RowSettings;
 import dev.millrace.targets.ColumnTarget;
-import dev.millrace.targets.RebuildableTarget;
+import dev.millrace.targets.Rebuild;
 import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.TargetParts;
 import dev.millrace.targets.TargetTraits;
@@ -51,7 +51,7 @@ import java.util.TreeSet;
 /** The indexes with one prefix in a cluster of OpenSearch or Elasticsearch. */
 public record SearchTarget(
     Cluster cluster, IndexNames names, DocumentIds ids, TableOptions tables, boolean isNative)
-    implements TableTarget, ColumnTarget, RebuildableTarget {
+    implements TableTarget, ColumnTarget {
   public SearchTarget(Cluster cluster, IndexNames names, DocumentIds ids, TableOptions tables) {
     this(cluster, names, ids, tables, false);
   }
@@ -162,8 +162,7 @@ public record SearchTarget(
     return new SearchView(this, openStorage(pipeline), pipeline);
   }
 
-  @Override
-  public Rebuild rebuild(String pipeline, Namespace collection) {
+  private Rebuild rebuild(String pipeline, Namespace collection) {
     try (SearchView view = new SearchView(this, openStorage(pipeline), pipeline)) {
       String name =
           view.indexName(collection)
@@ -197,7 +196,8 @@ public record SearchTarget(
     return TableTarget.super
         .parts()
         .withPositionKeeper(this::positions)
-        .withOwners(this::openTables);
+        .withOwners(this::openTables)
+        .withRebuilds(this::rebuild);
   }
 
   @Override

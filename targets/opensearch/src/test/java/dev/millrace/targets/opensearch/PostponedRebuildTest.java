@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.lab.SearchServer.Product;
 import dev.millrace.model.Checkpoint;
-import dev.millrace.targets.RebuildableTarget;
+import dev.millrace.targets.Rebuild;
 import dev.millrace.targets.opensearch.client.Json;
 import dev.millrace.targets.opensearch.index.DocumentIds;
 import dev.millrace.testing.NeedsServers;
@@ -45,10 +45,10 @@ class PostponedRebuildTest extends SearchFixture implements HttpFaults.Protocol 
     try (HttpFaults proxy = new HttpFaults(live.node(), backup, this)) {
       target = live.target(URI.create(proxy.url()), DocumentIds.MILLRACE);
       insert("{_id: 1}");
-      try (RebuildableTarget.Rebuild rebuild = target.rebuild("test", ORDERS)) {
+      try (Rebuild rebuild = target.parts().rebuilds().orElseThrow().open("test", ORDERS)) {
         String next = rebuild.begin(Optional.empty(), false);
         snapshot("{_id: 1}");
-        assertThat(rebuild.poll(next)).isInstanceOf(RebuildableTarget.State.Filling.class);
+        assertThat(rebuild.poll(next)).isInstanceOf(Rebuild.State.Filling.class);
         Checkpoint stored = insert("{_id: 2}");
         assertThat(live.ids("orders")).containsExactly("1", "2");
 

@@ -7,8 +7,8 @@ import dev.millrace.lab.SearchServer.Product;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Generation;
-import dev.millrace.targets.RebuildableTarget.Rebuild;
-import dev.millrace.targets.RebuildableTarget.State;
+import dev.millrace.targets.Rebuild;
+import dev.millrace.targets.Rebuild.State;
 import dev.millrace.testing.Repetition;
 import dev.millrace.testing.SnapshotMarkers;
 import java.util.Optional;
@@ -32,13 +32,13 @@ class RebuildTest extends SearchFixture {
   }
 
   private void begin(String definition) {
-    try (Rebuild rebuild = target.rebuild("test", ORDERS)) {
+    try (Rebuild rebuild = target.parts().rebuilds().orElseThrow().open("test", ORDERS)) {
       next = rebuild.begin(Optional.of(definition), false);
     }
   }
 
   private State state() {
-    try (Rebuild rebuild = target.rebuild("test", ORDERS)) {
+    try (Rebuild rebuild = target.parts().rebuilds().orElseThrow().open("test", ORDERS)) {
       return rebuild.poll(next);
     }
   }

@@ -18,7 +18,7 @@ import dev.millrace.table.ColumnType;
 import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.MissingValues;
 import dev.millrace.table.TableView;
-import dev.millrace.targets.RebuildableTarget;
+import dev.millrace.targets.Rebuild;
 import dev.millrace.targets.SinkContext;
 import dev.millrace.testing.Changes;
 import dev.millrace.testing.CopyStates;
@@ -83,10 +83,10 @@ abstract class SearchFixture {
 
   /** Rebuilds the index without a file, and returns the changes that the command prints. */
   List<String> rebuild(boolean isFresh, String... documents) {
-    try (RebuildableTarget.Rebuild rebuild = target.rebuild("test", ORDERS)) {
+    try (Rebuild rebuild = target.parts().rebuilds().orElseThrow().open("test", ORDERS)) {
       String next = rebuild.begin(Optional.empty(), isFresh);
       snapshot(documents);
-      assertThat(rebuild.poll(next)).isEqualTo(new RebuildableTarget.State.Complete());
+      assertThat(rebuild.poll(next)).isEqualTo(new Rebuild.State.Complete());
       return rebuild.changes(next);
     }
   }

@@ -3,7 +3,7 @@ package dev.millrace.targets.opensearch.index;
 import dev.millrace.internal.Refusal;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
-import dev.millrace.targets.RebuildableTarget;
+import dev.millrace.targets.Rebuild;
 import dev.millrace.targets.opensearch.client.Json;
 import dev.millrace.targets.opensearch.client.Reply;
 import dev.millrace.targets.opensearch.client.Request;
@@ -23,8 +23,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param name the index or alias that users search
  * @param isNative the setting, which only a fresh rebuild applies
  */
-public record IndexRebuild(Indexes indexes, String name, boolean isNative)
-    implements RebuildableTarget.Rebuild {
+public record IndexRebuild(Indexes indexes, String name, boolean isNative) implements Rebuild {
   public static final String FAILED = "MR-SEARCH-REBUILD";
 
   /** The version of the snapshot from whose start the index gets all rows. */
@@ -146,21 +145,21 @@ public record IndexRebuild(Indexes indexes, String name, boolean isNative)
   }
 
   @Override
-  public RebuildableTarget.State poll(String index) {
+  public Rebuild.State poll(String index) {
     Optional<Index> found = indexes.findAll(index).stream().findFirst();
     if (found.isEmpty()) {
-      return new RebuildableTarget.State.Failed(
+      return new Rebuild.State.Failed(
           "index %s was deleted. The pipeline's log shows whether it had failed".formatted(index));
     }
     if (found.get().aliases().has(name)) {
-      return new RebuildableTarget.State.Complete();
+      return new Rebuild.State.Complete();
     }
     JsonNode failure = found.get().notes().path(FAILURE);
     if (failure.isMissingNode()) {
-      return new RebuildableTarget.State.Filling(count(index), count(name));
+      return new Rebuild.State.Filling(count(index), count(name));
     }
     indexes.delete(found.get());
-    return new RebuildableTarget.State.Failed(failure.asString());
+    return new Rebuild.State.Failed(failure.asString());
   }
 
   private long count(String index) {
