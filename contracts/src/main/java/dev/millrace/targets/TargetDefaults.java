@@ -45,14 +45,6 @@ public interface TargetDefaults {
   }
 
   /**
-   * Opens the cut-over of a pipeline, with which {@code millrace cutover} lets the target replace
-   * the source; empty if this configuration does not allow one.
-   */
-  default Optional<Cutover> cutover(String pipeline, Cutover.Followed source) {
-    return Optional.empty();
-  }
-
-  /**
    * Finds the entries of a mapping of names that apply to none of these collections. The collection
    * that such an entry was meant for keeps its name, and can replace data that the user wants to
    * keep.

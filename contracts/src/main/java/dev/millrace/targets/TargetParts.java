@@ -81,6 +81,12 @@ public final class TargetParts {
     Rebuild open(String pipeline, Namespace collection);
   }
 
+  /** Opens the cut-over, with which {@code millrace cutover} lets the target replace the source. */
+  @FunctionalInterface
+  public interface Cutovers {
+    Cutover open(String pipeline, Cutover.Followed source);
+  }
+
   private TargetParts(PartSet parts) {
     this.parts = parts;
   }
@@ -146,6 +152,14 @@ public final class TargetParts {
 
   public TargetParts withRebuilds(Rebuilds part) {
     return new TargetParts(parts.with(Rebuilds.class, part));
+  }
+
+  public Optional<Cutovers> cutovers() {
+    return parts.find(Cutovers.class);
+  }
+
+  public TargetParts withCutovers(Cutovers part) {
+    return new TargetParts(parts.with(Cutovers.class, part));
   }
 
   /** The interfaces of the parts that are present. */

@@ -80,7 +80,13 @@ final class CutoverSteps implements AutoCloseable {
             this::patterns);
     this.cutover =
         MongoFailures.opened(
-                "the target", () -> pipeline.target().cutover(pipeline.name(), followed))
+                "the target",
+                () ->
+                    pipeline
+                        .target()
+                        .parts()
+                        .cutovers()
+                        .map(it -> it.open(pipeline.name(), followed)))
             .orElseThrow(() ->
                 new CommandFailure(
                     ExitCode.USAGE,

@@ -187,16 +187,16 @@ public record MongoTarget(
     return TargetParts.NONE
         .withPositions(this::positions)
         .withDeadLetters(this::deadLetters)
-        .withOwners(this::openTables);
+        .withOwners(this::openTables)
+        .withCutovers(this::cutover);
   }
 
   private OwnedTables openTables(String pipeline) {
     return new MongoTableView(settings(), pipeline);
   }
 
-  @Override
-  public Optional<Cutover> cutover(String pipeline, Cutover.Followed followed) {
-    return Optional.of(new MongoCutover(settings(), pipeline, followed));
+  private Cutover cutover(String pipeline, Cutover.Followed followed) {
+    return new MongoCutover(settings(), pipeline, followed);
   }
 
   /**

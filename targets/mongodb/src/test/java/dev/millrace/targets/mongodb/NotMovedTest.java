@@ -23,7 +23,8 @@ class NotMovedTest extends MongoFixture {
             (name, document) -> document,
             () -> new Cutover.Patterns(List.of(), List.of()));
 
-    try (Cutover cutover = place.config().cutover("orders", nothing).orElseThrow()) {
+    try (Cutover cutover =
+        place.config().parts().cutovers().orElseThrow().open("orders", nothing)) {
       assertThat(String.join(" ", cutover.review().notes()).split(",? "))
           .contains(place.database("shop").getName())
           .doesNotContain(place.config().database());
