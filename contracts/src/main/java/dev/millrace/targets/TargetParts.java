@@ -7,6 +7,7 @@ import dev.millrace.internal.Internal;
 import dev.millrace.internal.PartSet;
 import dev.millrace.model.Namespace;
 import dev.millrace.owner.OwnedTables;
+import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
@@ -87,6 +88,16 @@ public final class TargetParts {
     Cutover open(String pipeline, Cutover.Followed source);
   }
 
+  /**
+   * Finds the records that {@code millrace remove} deletes. Without this part, that command can
+   * only fence the target.
+   */
+  @FunctionalInterface
+  public interface Removals {
+    /** Creates nothing in the target. Empty if the target cannot list its records after all. */
+    Optional<TargetRecords> open(String pipeline);
+  }
+
   private TargetParts(PartSet parts) {
     this.parts = parts;
   }
@@ -160,6 +171,14 @@ public final class TargetParts {
 
   public TargetParts withCutovers(Cutovers part) {
     return new TargetParts(parts.with(Cutovers.class, part));
+  }
+
+  public Optional<Removals> removals() {
+    return parts.find(Removals.class);
+  }
+
+  public TargetParts withRemovals(Removals part) {
+    return new TargetParts(parts.with(Removals.class, part));
   }
 
   /** The interfaces of the parts that are present. */

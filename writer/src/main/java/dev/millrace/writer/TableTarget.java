@@ -8,7 +8,6 @@ import dev.millrace.internal.Internal;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.owner.OwnedTables;
-import dev.millrace.removal.internal.RemovableTarget;
 import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.internal.Escalation;
@@ -35,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * comparisons with the source. Implement this interface as a Java record that holds the target's
  * settings.
  */
-public interface TableTarget extends TargetWithTables, RemovableTarget {
+public interface TableTarget extends TargetWithTables {
   /**
    * Returns a storage with connections of its own, which it should open at its first use. Several
    * can be open at once, in several processes.
@@ -118,10 +117,7 @@ public interface TableTarget extends TargetWithTables, RemovableTarget {
     return new StorageView(this, openStorage(pipeline), pipeline);
   }
 
-  /** Opens the records that {@code millrace remove} deletes. Do not override it. */
-  @Internal
-  @Override
-  default Optional<TargetRecords> recordsToRemove(String pipeline) {
+  private Optional<TargetRecords> recordsToRemove(String pipeline) {
     return StorageRecords.of(
         calls(openStorage(pipeline)), tables().name(), pipeline, positionKeeper());
   }
@@ -149,6 +145,9 @@ public interface TableTarget extends TargetWithTables, RemovableTarget {
 
   @Override
   default TargetParts parts() {
-    return TargetParts.NONE.withDeadLetters(this::deadLetters).withOwners(this::openTables);
+    return TargetParts.NONE
+        .withDeadLetters(this::deadLetters)
+        .withOwners(this::openTables)
+        .withRemovals(this::recordsToRemove);
   }
 }

@@ -6,7 +6,6 @@ import dev.millrace.config.CheckpointConfig;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.owner.Holdings;
-import dev.millrace.removal.internal.RemovableTarget;
 import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.targets.Target;
 import dev.millrace.wiring.Wiring;
@@ -47,7 +46,9 @@ record RecordSearch(MillraceConfig config, String name) {
 
   private Optional<PipelineConfig> targetWhere(Predicate<TargetRecords> condition) {
     for (PipelineConfig each : config.pipelines()) {
-      if (each.target() instanceof RemovableTarget it && it.keysRecordsByName()) {
+      // An exclusive place has the records of its own pipeline, whatever name is asked for.
+      if (each.target().parts().removals().isPresent()
+          && each.target().traits().exclusive().isEmpty()) {
         try (TargetRecords records =
             RemovedPipeline.recordsIn(each.target(), name).orElse(TargetRecords.NONE)) {
           if (condition.test(records)) {

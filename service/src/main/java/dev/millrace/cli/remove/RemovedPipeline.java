@@ -12,7 +12,6 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.owner.Namesakes;
 import dev.millrace.owner.Origin;
 import dev.millrace.owner.Writer;
-import dev.millrace.removal.internal.RemovableTarget;
 import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
@@ -68,9 +67,10 @@ record RemovedPipeline(
   }
 
   static Optional<TargetRecords> recordsIn(Target target, String name) {
-    return target instanceof RemovableTarget it
-        ? MongoFailures.opened("the target", () -> it.recordsToRemove(name))
-        : Optional.empty();
+    return target
+        .parts()
+        .removals()
+        .flatMap(it -> MongoFailures.opened("the target", () -> it.open(name)));
   }
 
   Optional<DeadLetterStore> openDeadLetters() {

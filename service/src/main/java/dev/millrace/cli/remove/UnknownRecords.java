@@ -10,8 +10,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The records of a plugin that is no {@code RemovableTarget}. Millrace can only fence such a
- * target.
+ * The records of a plugin that cannot list them. Millrace can only fence such a target.
  *
  * @param stored the state of the pipeline's checkpoint store
  */

@@ -1,13 +1,12 @@
 package dev.millrace.sql;
 
-import dev.millrace.removal.internal.RemovableTarget;
 import dev.millrace.table.ColumnRules;
 import dev.millrace.targets.TargetTraits;
 import dev.millrace.writer.TargetWithColumns;
 import java.util.Map;
 
 /** A SQL database as a target. */
-public interface SqlTarget extends TargetWithColumns, RemovableTarget {
+public interface SqlTarget extends TargetWithColumns {
   @Override
   default TargetTraits traits() {
     ColumnRules rules = tables().columns().rules();

@@ -6,7 +6,6 @@ import dev.millrace.model.Finding;
 import dev.millrace.model.LastingSetting;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
-import dev.millrace.removal.internal.RemovableTarget;
 import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.internal.Escalation;
@@ -39,7 +38,7 @@ import java.util.TreeMap;
 
 /** One namespace of an Iceberg catalog. */
 record IcebergTarget(CatalogSettings catalog, LakeOptions lake, TableOptions tables)
-    implements TargetWithColumns, RemovableTarget {
+    implements TargetWithColumns {
   @Override
   public String type() {
     return IcebergType.NAME;
@@ -118,7 +117,8 @@ record IcebergTarget(CatalogSettings catalog, LakeOptions lake, TableOptions tab
         .withPositions(this::positions)
         .withDeadLetters(this::deadLetters)
         .withTables(this::openTables)
-        .withUpgrades(this::upgrade);
+        .withUpgrades(this::upgrade)
+        .withRemovals(this::recordsToRemove);
   }
 
   private Map<String, Set<String>> namedCollections() {
@@ -142,8 +142,7 @@ record IcebergTarget(CatalogSettings catalog, LakeOptions lake, TableOptions tab
     return new IcebergSettings(catalog, lake, tables);
   }
 
-  @Override
-  public Optional<TargetRecords> recordsToRemove(String pipeline) {
+  private Optional<TargetRecords> recordsToRemove(String pipeline) {
     return Optional.of(new LakeRecords(new Lake(catalog, pipeline), catalog.describe()));
   }
 }

@@ -310,7 +310,8 @@ class DroppedTablesTest extends LakeFixture {
   void removeListsATableThatWaitsForItsExpiry() {
     fill("");
     commit(source.drop(ORDERS));
-    try (var records = lake.target("").recordsToRemove(TestLake.PIPELINE).orElseThrow()) {
+    try (var records =
+        lake.target("").parts().removals().orElseThrow().open(TestLake.PIPELINE).orElseThrow()) {
       assertThat(records.tables(Set.of())).singleElement().asString().contains("shop.orders");
     }
   }

@@ -11,7 +11,6 @@ import dev.millrace.model.Finding;
 import dev.millrace.model.LastingSetting;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
-import dev.millrace.removal.internal.RemovableTarget;
 import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
@@ -48,7 +47,7 @@ record KafkaTarget(
     int replicas,
     MisfitPolicy misfits,
     Map<String, Secret> properties)
-    implements KafkaSettings, Target, RemovableTarget {
+    implements KafkaSettings, Target {
 
   KafkaTarget {
     servers = List.copyOf(servers);
@@ -96,7 +95,10 @@ record KafkaTarget(
   @Override
   public TargetParts parts() {
     TargetParts parts =
-        TargetParts.NONE.withPositions(this::positions).withDeadLetters(this::deadLetters);
+        TargetParts.NONE
+            .withPositions(this::positions)
+            .withDeadLetters(this::deadLetters)
+            .withRemovals(this::recordsToRemove);
     return value == ValueForm.DOCUMENT
         ? parts.withTables(pipeline -> new KafkaTableView(this, pipeline))
         : parts;
@@ -123,14 +125,7 @@ record KafkaTarget(
     return new KafkaDeadLetterStore(this);
   }
 
-  @Override
-  public Optional<TargetRecords> recordsToRemove(String pipeline) {
+  private Optional<TargetRecords> recordsToRemove(String pipeline) {
     return Optional.of(new KafkaRecords(this, pipeline, new KafkaCheckpointStore(this, pipeline)));
-  }
-
-  /** The state topic is a setting, whatever name the pipeline has. */
-  @Override
-  public boolean keysRecordsByName() {
-    return false;
   }
 }

@@ -15,7 +15,6 @@ import dev.millrace.model.LastingSetting;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
 import dev.millrace.owner.OwnedTables;
-import dev.millrace.removal.internal.RemovableTarget;
 import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
@@ -67,7 +66,7 @@ public record MongoTarget(
     boolean definitions,
     AlteredFields altered,
     Optional<String> wayBackOf)
-    implements Target, RemovableTarget {
+    implements Target {
   public MongoTarget {
     namespaces = Map.copyOf(namespaces);
   }
@@ -188,7 +187,8 @@ public record MongoTarget(
         .withPositions(this::positions)
         .withDeadLetters(this::deadLetters)
         .withOwners(this::openTables)
-        .withCutovers(this::cutover);
+        .withCutovers(this::cutover)
+        .withRemovals(this::recordsToRemove);
   }
 
   private OwnedTables openTables(String pipeline) {
@@ -220,8 +220,7 @@ public record MongoTarget(
     return unused.isEmpty() ? Map.of() : Map.of("sink.namespaces", unused);
   }
 
-  @Override
-  public Optional<TargetRecords> recordsToRemove(String pipeline) {
+  private Optional<TargetRecords> recordsToRemove(String pipeline) {
     return Optional.of(new MongoRecords(settings(), pipeline));
   }
 }

@@ -8,7 +8,6 @@ import dev.millrace.json.JsonMode;
 import dev.millrace.model.Finding;
 import dev.millrace.model.LastingSetting;
 import dev.millrace.model.Probe;
-import dev.millrace.removal.internal.RemovableTarget;
 import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
@@ -56,7 +55,7 @@ public record NatsTarget(
     boolean expectsReplicas,
     String domain,
     MessageKinds kinds)
-    implements Target, RemovableTarget {
+    implements Target {
   /**
    * Creates a target that checks the replicas of an existing stream only if {@code replicas} is not
    * 1.
@@ -129,7 +128,7 @@ public record NatsTarget(
 
   @Override
   public TargetParts parts() {
-    return TargetParts.NONE.withDeadLetters(this::deadLetters);
+    return TargetParts.NONE.withDeadLetters(this::deadLetters).withRemovals(this::recordsToRemove);
   }
 
   @Override
@@ -141,17 +140,10 @@ public record NatsTarget(
     return JetStreamSink.letters(this, pipeline);
   }
 
-  @Override
-  public Optional<TargetRecords> recordsToRemove(String pipeline) {
+  private Optional<TargetRecords> recordsToRemove(String pipeline) {
     NatsSession session = connect("millrace removal of " + pipeline);
     return Optional.of(
         new StreamRecords(this, pipeline, session, new StreamAdmin(session, neededSubjects())));
-  }
-
-  /** The stream has the records of one pipeline, whatever its name. */
-  @Override
-  public boolean keysRecordsByName() {
-    return false;
   }
 
   NatsSession connect(String connectionName) {

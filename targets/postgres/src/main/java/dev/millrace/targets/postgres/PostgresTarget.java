@@ -119,7 +119,8 @@ public record PostgresTarget(
         .withPositions(this::positions)
         .withDeadLetters(this::deadLetters)
         .withOwners(this::openTables)
-        .withUpgrades(this::upgrade);
+        .withUpgrades(this::upgrade)
+        .withRemovals(this::recordsToRemove);
   }
 
   @Override
@@ -146,8 +147,7 @@ public record PostgresTarget(
         PostgresDatabase.open(this, pipeline), tables.withTypes(types), pipeline);
   }
 
-  @Override
-  public Optional<TargetRecords> recordsToRemove(String pipeline) {
+  private Optional<TargetRecords> recordsToRemove(String pipeline) {
     return Optional.of(
         new SqlRecords(PostgresDatabase.open(this, pipeline), tables.name(), pipeline));
   }

@@ -122,11 +122,11 @@ public record SqliteTarget(Path file, TableOptions tables) implements SqlTarget 
         .withPositions(this::positions)
         .withDeadLetters(this::deadLetters)
         .withOwners(this::openTables)
-        .withUpgrades(this::upgrade);
+        .withUpgrades(this::upgrade)
+        .withRemovals(this::recordsToRemove);
   }
 
-  @Override
-  public Optional<TargetRecords> recordsToRemove(String pipeline) {
+  private Optional<TargetRecords> recordsToRemove(String pipeline) {
     return Optional.of(
         Files.exists(file)
             ? new SqlRecords(SqliteFile.open(file), tables.name(), pipeline)

@@ -5,17 +5,17 @@ import static dev.millrace.targets.TargetTraits.Flag.NEEDS_DOCUMENTS;
 
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Finding;
-import dev.millrace.removal.internal.RemovableTarget;
 import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.sink.Sink;
 import dev.millrace.targets.Target;
+import dev.millrace.targets.TargetParts;
 import dev.millrace.targets.TargetTraits;
 import dev.millrace.targets.Trial;
 import java.util.List;
 import java.util.Optional;
 
 /** Standard output, with one JSON event a line. */
-public record StdoutTarget(JsonMode json) implements Target, RemovableTarget {
+public record StdoutTarget(JsonMode json) implements Target {
   @Override
   public String type() {
     return StdoutType.NAME;
@@ -37,7 +37,7 @@ public record StdoutTarget(JsonMode json) implements Target, RemovableTarget {
   }
 
   @Override
-  public Optional<TargetRecords> recordsToRemove(String pipeline) {
-    return Optional.of(TargetRecords.NONE);
+  public TargetParts parts() {
+    return TargetParts.NONE.withRemovals(_ -> Optional.of(TargetRecords.NONE));
   }
 }
