@@ -124,6 +124,11 @@ public record ColumnOptions(
     return options.withRest();
   }
 
+  /** Whether the settings allow any column for a field. */
+  public boolean allowsColumns() {
+    return !chosen().equals(NONE.chosen());
+  }
+
   /** As {@link #in}, but it does not offer child tables and history, and reports them as errors. */
   public static ColumnOptions withoutRelatedTables(Settings settings) {
     ColumnOptions options = read(settings, false, TypeNames.MILLRACE_ONLY);

@@ -5,7 +5,6 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.sink.Sink;
-import dev.millrace.table.DeclaredTypes;
 import java.util.List;
 
 /**
@@ -51,11 +50,6 @@ public interface Target extends TargetDefaults {
     } catch (MillraceException e) {
       return List.of(Finding.fault(e.failure()));
     }
-  }
-
-  /** As {@link #check(Trial)}, with the source's field types, which the caller closes. */
-  default List<Finding> check(Trial trial, DeclaredTypes types) {
-    return check(trial);
   }
 
   /** Returns the target's constants. Must not contact a server. */

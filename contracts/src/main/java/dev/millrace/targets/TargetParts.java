@@ -5,12 +5,17 @@ import dev.millrace.checkpoint.internal.AdoptingStore;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.internal.Internal;
 import dev.millrace.internal.PartSet;
+import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
 import dev.millrace.owner.OwnedTables;
 import dev.millrace.removal.internal.TargetRecords;
+import dev.millrace.source.internal.fields.NamedField;
+import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.ColumnType;
+import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -98,6 +103,26 @@ public final class TargetParts {
     Optional<TargetRecords> open(String pipeline);
   }
 
+  /** The part of a target whose settings choose the columns for fields. */
+  public interface Columns {
+    ColumnOptions options();
+
+    /** The fields that the settings name, which a start compares with the source. */
+    List<NamedField> namedFields();
+
+    /**
+     * Takes the place of {@link Target#check}, because columns depend on the source's field types.
+     */
+    List<Finding> check(Trial trial, DeclaredTypes types);
+  }
+
+  /** Advises on settings before the first run of {@code millrace copy}. */
+  @FunctionalInterface
+  public interface SettingAdvice {
+    /** Names a setting that would suit these collections better. It must not contact the target. */
+    Optional<String> suggest(List<Namespace> collections, DeclaredTypes source);
+  }
+
   private TargetParts(PartSet parts) {
     this.parts = parts;
   }
@@ -179,6 +204,22 @@ public final class TargetParts {
 
   public TargetParts withRemovals(Removals part) {
     return new TargetParts(parts.with(Removals.class, part));
+  }
+
+  public Optional<Columns> columns() {
+    return parts.find(Columns.class);
+  }
+
+  public TargetParts withColumns(Columns part) {
+    return new TargetParts(parts.with(Columns.class, part));
+  }
+
+  public Optional<SettingAdvice> settingAdvice() {
+    return parts.find(SettingAdvice.class);
+  }
+
+  public TargetParts withSettingAdvice(SettingAdvice part) {
+    return new TargetParts(parts.with(SettingAdvice.class, part));
   }
 
   /** The interfaces of the parts that are present. */

@@ -35,7 +35,6 @@ import dev.millrace.source.mongo.Preflight;
 import dev.millrace.source.mongo.ScanCheck;
 import dev.millrace.source.mongo.options.MongoSourceOptions;
 import dev.millrace.table.DeclaredTypes;
-import dev.millrace.table.internal.rules.ColumnSettings;
 import dev.millrace.targets.PositionFile;
 import dev.millrace.targets.Target;
 import dev.millrace.targets.Trial;
@@ -323,9 +322,13 @@ public final class Checks {
     Target target = pipeline.target();
     List<Finding> findings = new ArrayList<>();
     try (DeclaredTypes types = wiring.schemaTypes(pipeline)) {
+      Trial trial = new Trial(pipeline.name(), source.stored(), source.sample().documents());
       findings.addAll(
-          target.check(
-              new Trial(pipeline.name(), source.stored(), source.sample().documents()), types));
+          target
+              .parts()
+              .columns()
+              .map(it -> it.check(trial, types))
+              .orElseGet(() -> target.check(trial)));
       if (target instanceof LimitedTarget limited
           && findings.stream().noneMatch(it -> it.level() == Level.FAULT)) {
         limited.checkRoom(pipeline.name(), source.sample().collections()).ifPresent(findings::add);
@@ -377,8 +380,12 @@ public final class Checks {
     Set<String> withoutRows = new TreeSet<>();
     sample.collections().forEach(it -> withoutRows.add(it.toString()));
     sample.documents().forEach(it -> withoutRows.remove(it.namespace().toString()));
-    return pipeline.target() instanceof ColumnSettings target
-            && target.mayHaveColumns()
+    return pipeline
+                .target()
+                .parts()
+                .columns()
+                .filter(it -> it.options().allowsColumns())
+                .isPresent()
             && !withoutRows.isEmpty()
         ? Optional.of(
             Finding.ok(

@@ -58,7 +58,6 @@ import dev.millrace.table.ColumnType;
 import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
-import dev.millrace.table.internal.rules.ColumnSettings;
 import dev.millrace.targets.PositionFile;
 import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.SinkOpener;
@@ -244,9 +243,13 @@ public final class Wiring {
    */
   List<Finding> checkFields(PipelineConfig pipeline, CopyState.Edits edits) {
     List<NamedField> ofTarget =
-        pipeline.target() instanceof ColumnSettings it && it.mayHaveColumns()
-            ? it.namedFields()
-            : List.of();
+        pipeline
+            .target()
+            .parts()
+            .columns()
+            .filter(it -> it.options().allowsColumns())
+            .map(TargetParts.Columns::namedFields)
+            .orElse(List.of());
     return hasViews(pipeline)
         ? views(pipeline, false).checkFields(ofTarget, edits)
         : collections(pipeline).checkFields(ofTarget, edits);

@@ -28,7 +28,7 @@ import dev.millrace.owner.OwnerMessages;
 import dev.millrace.sink.internal.KeptRows;
 import dev.millrace.source.PrivateFields.Field;
 import dev.millrace.table.DeclaredTypes;
-import dev.millrace.targets.ColumnTarget;
+import dev.millrace.targets.TargetParts;
 import dev.millrace.views.ViewOpener;
 import dev.millrace.wiring.Checks;
 import dev.millrace.wiring.OwnerCheck;
@@ -231,11 +231,12 @@ final class CopyCheck {
 
   /** Before the first copy, asks the target for a setting that would suit the data better. */
   private Optional<String> suggestion(CopyState before, Set<Namespace> collections) {
-    if (before.active() || !(pipeline.target() instanceof ColumnTarget target)) {
+    TargetParts.SettingAdvice advice = pipeline.target().parts().settingAdvice().orElse(null);
+    if (before.active() || advice == null) {
       return Optional.empty();
     }
     try (DeclaredTypes samples = wiring.schemaTypes(pipeline)) {
-      return target.suggestSetting(
+      return advice.suggest(
           collections.stream().sorted().limit(TRIED_COLLECTIONS).toList(), samples);
     }
   }

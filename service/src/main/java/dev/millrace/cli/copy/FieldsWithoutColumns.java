@@ -10,7 +10,6 @@ import dev.millrace.source.PrivateFields.Field;
 import dev.millrace.source.PrivateFields.Treatment;
 import dev.millrace.table.ColumnRules;
 import dev.millrace.table.FieldRules;
-import dev.millrace.table.internal.rules.ColumnSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,10 +31,12 @@ final class FieldsWithoutColumns {
 
   /** Returns the warnings for the settings that apply to one of these collections. */
   static List<Finding> warnings(PipelineConfig pipeline, Set<Namespace> collections) {
-    if (!(pipeline.target() instanceof ColumnSettings target)) {
+    ColumnRules all =
+        pipeline.target().parts().columns().map(it -> it.options().rules()).orElse(null);
+    if (all == null) {
       return List.of();
     }
-    Map<String, FieldRules> named = target.tables().columns().rules().named();
+    Map<String, FieldRules> named = all.named();
     Map<String, String> patterns =
         named.keySet().stream().collect(Collectors.toMap(Function.identity(), Function.identity()));
     Map<String, List<Namespace>> byPattern = new TreeMap<>();
@@ -47,7 +48,7 @@ final class FieldsWithoutColumns {
         new FieldsWithoutColumns(pipeline.source().privateFields().fields());
     List<Finding> warnings = new ArrayList<>();
     byPattern.forEach((pattern, names) -> {
-      FieldRules rules = target.tables().columns().rules().of(names.getFirst());
+      FieldRules rules = all.of(names.getFirst());
       List<Field> readable = fields.readable(pattern, rules.exclude(), names);
       if (!readable.isEmpty()) {
         warnings.add(ofExcluded(pattern, readable));

@@ -10,7 +10,6 @@ import dev.millrace.sql.database.TrialDatabase;
 import dev.millrace.sql.state.ColumnCatalog;
 import dev.millrace.sql.state.TableNames;
 import dev.millrace.sql.table.DeclaredTables;
-import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.TableOptions;
 import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.Trial;
@@ -48,7 +47,7 @@ public final class SqlTrial {
    * @param prepare see {@link TrialDatabase#in}
    */
   public void run(Database database, Database.Work<?> prepare, Consumer<Sink> use) {
-    if (!config.columns().chosen().equals(ColumnOptions.NONE.chosen())) {
+    if (config.columns().allowsColumns()) {
       samples.read(withoutTables(database));
     }
     TrialDatabase.in(

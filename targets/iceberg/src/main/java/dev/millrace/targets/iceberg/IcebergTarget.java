@@ -15,7 +15,7 @@ import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
-import dev.millrace.table.internal.rules.ColumnSettings;
+import dev.millrace.table.internal.rules.ColumnFields;
 import dev.millrace.table.internal.rules.RowSettings;
 import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.TargetParts;
@@ -113,7 +113,8 @@ record IcebergTarget(CatalogSettings catalog, LakeOptions lake, TableOptions tab
 
   @Override
   public TargetParts parts() {
-    return TargetParts.NONE
+    return TargetWithColumns.super
+        .parts()
         .withPositions(this::positions)
         .withDeadLetters(this::deadLetters)
         .withTables(this::openTables)
@@ -133,7 +134,7 @@ record IcebergTarget(CatalogSettings catalog, LakeOptions lake, TableOptions tab
   public List<NamedField> namedFields() {
     List<NamedField> fields = new ArrayList<>(TargetWithColumns.super.namedFields());
     fields.addAll(
-        ColumnSettings.in(
+        ColumnFields.in(
             "sink.layout", lake.layouts(), it -> Map.of("numbers", it.numbers().keySet())));
     return fields;
   }

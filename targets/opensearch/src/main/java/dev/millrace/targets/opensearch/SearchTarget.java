@@ -18,7 +18,6 @@ import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.TableName;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.internal.rules.RowSettings;
-import dev.millrace.targets.ColumnTarget;
 import dev.millrace.targets.Rebuild;
 import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.TargetParts;
@@ -51,7 +50,7 @@ import java.util.TreeSet;
 /** The indexes with one prefix in a cluster of OpenSearch or Elasticsearch. */
 public record SearchTarget(
     Cluster cluster, IndexNames names, DocumentIds ids, TableOptions tables, boolean isNative)
-    implements TableTarget, ColumnTarget {
+    implements TableTarget {
   public SearchTarget(Cluster cluster, IndexNames names, DocumentIds ids, TableOptions tables) {
     this(cluster, names, ids, tables, false);
   }
@@ -122,8 +121,7 @@ public record SearchTarget(
     }
   }
 
-  @Override
-  public Optional<String> suggestSetting(List<Namespace> collections, DeclaredTypes source) {
+  private Optional<String> suggestSetting(List<Namespace> collections, DeclaredTypes source) {
     if (isNative || ids.equals(DocumentIds.MONSTACHE)) {
       return Optional.empty();
     }
@@ -197,7 +195,8 @@ public record SearchTarget(
         .parts()
         .withPositionKeeper(this::positions)
         .withOwners(this::openTables)
-        .withRebuilds(this::rebuild);
+        .withRebuilds(this::rebuild)
+        .withSettingAdvice(this::suggestSetting);
   }
 
   @Override

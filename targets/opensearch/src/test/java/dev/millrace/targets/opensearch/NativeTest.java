@@ -176,7 +176,13 @@ class NativeTest extends SearchFixture {
             "_id: '7'", "text: '%0257d'".formatted(1), "place: [1, 2]", "_id: 7, size: [1, 2]")) {
       sample.clear();
       sample.add(RawValue.of(BsonDocument.parse("{" + fields + "}")));
-      assertThat(target.suggestSetting(List.of(ORDERS), types).isEmpty())
+      assertThat(
+              target
+                  .parts()
+                  .settingAdvice()
+                  .orElseThrow()
+                  .suggest(List.of(ORDERS), types)
+                  .isEmpty())
           .as(fields)
           .isEqualTo(fields.contains("size"));
     }

@@ -115,7 +115,8 @@ public record PostgresTarget(
 
   @Override
   public TargetParts parts() {
-    return TargetParts.NONE
+    return SqlTarget.super
+        .parts()
         .withPositions(this::positions)
         .withDeadLetters(this::deadLetters)
         .withOwners(this::openTables)

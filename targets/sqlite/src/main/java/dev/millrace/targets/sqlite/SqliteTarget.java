@@ -118,7 +118,8 @@ public record SqliteTarget(Path file, TableOptions tables) implements SqlTarget 
 
   @Override
   public TargetParts parts() {
-    return TargetParts.NONE
+    return SqlTarget.super
+        .parts()
         .withPositions(this::positions)
         .withDeadLetters(this::deadLetters)
         .withOwners(this::openTables)

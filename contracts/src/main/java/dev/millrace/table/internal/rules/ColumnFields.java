@@ -5,7 +5,6 @@ import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.ColumnRules;
 import dev.millrace.table.FieldRules;
 import dev.millrace.table.Item;
-import dev.millrace.table.TableOptions;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -14,19 +13,14 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** A target whose settings can name fields for its columns. */
-public interface ColumnSettings {
-  TableOptions tables();
+/** Finds the fields that a target's settings name for its columns. */
+public final class ColumnFields {
+  private ColumnFields() {}
 
-  default boolean mayHaveColumns() {
-    return !tables().columns().chosen().equals(ColumnOptions.NONE.chosen());
-  }
-
-  /** The fields that the settings name. A target with further such settings adds theirs. */
-  default List<NamedField> namedFields() {
+  public static List<NamedField> of(ColumnOptions columns) {
     return in(
         "sink.collections",
-        tables().columns().rules().named(),
+        columns.rules().named(),
         rules ->
             Map.of(
                 "include", inDocument(rules.include(), rules),
@@ -42,7 +36,7 @@ public interface ColumnSettings {
    *
    * @param paths returns the paths in one entry, by the key of their setting
    */
-  static <T> List<NamedField> in(
+  public static <T> List<NamedField> in(
       String section, Map<String, T> entries, Function<T, Map<String, Collection<String>>> paths) {
     Map<String, String> patterns =
         entries.keySet().stream().collect(Collectors.toMap(it -> it, it -> it));
