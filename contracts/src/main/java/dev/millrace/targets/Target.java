@@ -4,6 +4,7 @@ import dev.millrace.internal.Internal;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.Probe;
 import dev.millrace.sink.Sink;
 import java.util.List;
 
@@ -11,13 +12,14 @@ import java.util.List;
  * The configured target of one pipeline. Implement it as a record: a reload restarts the pipeline
  * if the new target does not equal the old one.
  *
- * <p>Only {@link #type} and {@link #open(String)} are required. {@link TransactionalTarget} and
- * {@link ColumnTarget} add optional abilities. {@link TargetDefaults} has the remaining options.
+ * <p>Only {@link #type} and {@link #open(String)} are required. {@link #traits} and {@link #parts}
+ * are all that Millrace knows of a target's further abilities, and {@link Sink} has the same two
+ * methods for those of a running pipeline.
  *
  * <p>Any thread may call the methods, repeatedly. The caller closes what they open. They report
  * errors as a {@link MillraceException}, whose {@link Failure} decides whether Millrace retries.
  */
-public interface Target extends TargetDefaults {
+public interface Target {
   /** The {@link TargetType#name} of its type. */
   String type();
 
@@ -50,6 +52,11 @@ public interface Target extends TargetDefaults {
     } catch (MillraceException e) {
       return List.of(Finding.fault(e.failure()));
     }
+  }
+
+  /** Returns a cheap test of whether the server responds, for health checks. */
+  default Probe probe() {
+    return () -> true;
   }
 
   /** Returns the target's constants. Must not contact a server. */

@@ -123,6 +123,41 @@ public final class TargetParts {
     Optional<String> suggest(List<Namespace> collections, DeclaredTypes source);
   }
 
+  /**
+   * Finds data that the pipeline did not write, and would replace or delete. A target with {@link
+   * Owners} needs no such part.
+   */
+  @FunctionalInterface
+  public interface ForeignData {
+    /**
+     * Changes nothing.
+     *
+     * @param collections those that the pipeline is about to write, and that its checkpoint does
+     *     not list yet
+     * @return for each collection with such data, where the data is, such as {@code table users}
+     */
+    Map<Namespace, String> find(String pipeline, Set<Namespace> collections);
+  }
+
+  /** The part of a target whose server has room for only so many tables. */
+  @FunctionalInterface
+  public interface RoomCheck {
+    /** Returns a warning if the tables of these collections would not all fit. Changes nothing. */
+    Optional<Finding> check(String pipeline, Set<Namespace> collections);
+  }
+
+  /** The part of a target whose settings can give single collections other names. */
+  @FunctionalInterface
+  public interface NameMapping {
+    /**
+     * Finds the entries that apply to none of these collections. The collection that such an entry
+     * was meant for keeps its name, and can replace data that the user wants to keep.
+     *
+     * @return the keys of these entries, by their setting; empty if there are none
+     */
+    Map<String, Set<String>> unusedEntries(Set<Namespace> collections);
+  }
+
   private TargetParts(PartSet parts) {
     this.parts = parts;
   }
@@ -220,6 +255,35 @@ public final class TargetParts {
 
   public TargetParts withSettingAdvice(SettingAdvice part) {
     return new TargetParts(parts.with(SettingAdvice.class, part));
+  }
+
+  public Optional<ForeignData> foreignData() {
+    return parts.find(ForeignData.class);
+  }
+
+  public TargetParts withForeignData(ForeignData part) {
+    return new TargetParts(parts.with(ForeignData.class, part));
+  }
+
+  public Optional<RoomCheck> roomCheck() {
+    return parts.find(RoomCheck.class);
+  }
+
+  public TargetParts withRoomCheck(RoomCheck part) {
+    return new TargetParts(parts.with(RoomCheck.class, part));
+  }
+
+  public Optional<NameMapping> nameMapping() {
+    return parts.find(NameMapping.class);
+  }
+
+  public TargetParts withNameMapping(NameMapping part) {
+    return new TargetParts(parts.with(NameMapping.class, part));
+  }
+
+  /** See {@link NameMapping}; empty if the target has none. */
+  public Map<String, Set<String>> unusedMappings(Set<Namespace> collections) {
+    return nameMapping().map(it -> it.unusedEntries(collections)).orElse(Map.of());
   }
 
   /** The interfaces of the parts that are present. */

@@ -3,7 +3,7 @@
  * commands.
  *
  * <p>Start at {@code TargetType}, which describes a kind of target, and at {@code Target}, the
- * configured target of one pipeline. Interfaces such as {@code TransactionalTarget} add optional
- * abilities.
+ * configured target of one pipeline. Its constants are the {@code TargetTraits}, and its optional
+ * abilities the {@code TargetParts}.
  */
 package dev.millrace.targets;

@@ -15,7 +15,6 @@ import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.engine.SettingChanges;
 import dev.millrace.http.Listener;
-import dev.millrace.internal.LimitedTarget;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
@@ -329,9 +328,12 @@ public final class Checks {
               .columns()
               .map(it -> it.check(trial, types))
               .orElseGet(() -> target.check(trial)));
-      if (target instanceof LimitedTarget limited
-          && findings.stream().noneMatch(it -> it.level() == Level.FAULT)) {
-        limited.checkRoom(pipeline.name(), source.sample().collections()).ifPresent(findings::add);
+      if (findings.stream().noneMatch(it -> it.level() == Level.FAULT)) {
+        target
+            .parts()
+            .roomCheck()
+            .flatMap(it -> it.check(pipeline.name(), source.sample().collections()))
+            .ifPresent(findings::add);
       }
     } catch (MillraceException e) {
       findings.add(Finding.fault(e.failure()));
@@ -346,8 +348,7 @@ public final class Checks {
                 .noneMatch(it -> it.level() == Level.FAULT && it.code().equals(error.code())))
         .ifPresent(findings::add);
     if (findings.stream().noneMatch(finding -> finding.level() == Level.FAULT)) {
-      try (DeclaredTypes types = wiring.schemaTypes(pipeline)) {
-        target.existingRows(pipeline.name(), types).ifPresent(findings::add);
+      try {
         // The check of the source has warned of the keys that the target lists as collections.
         new MappingCheck(wiring, pipeline)
             .run()

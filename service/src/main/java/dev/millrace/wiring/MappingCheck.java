@@ -52,11 +52,11 @@ record MappingCheck(Wiring wiring, PipelineConfig pipeline) {
   /** Asks no server if the target has no mapping, or the pipeline takes no snapshots. */
   Optional<Finding> run() {
     Target target = pipeline.target();
-    if (!pipeline.copy().isOn() || target.unusedMappings(Set.of()).isEmpty()) {
+    if (!pipeline.copy().isOn() || target.parts().unusedMappings(Set.of()).isEmpty()) {
       return Optional.empty();
     }
     Listing listed = wiring.list(pipeline, CopyState.Edits.NONE);
-    if (target.unusedMappings(listed.collections().keySet()).isEmpty()) {
+    if (target.parts().unusedMappings(listed.collections().keySet()).isEmpty()) {
       return Optional.empty();
     }
 
@@ -68,7 +68,7 @@ record MappingCheck(Wiring wiring, PipelineConfig pipeline) {
     Set<Namespace> begun = OccupiedTables.begunIn(progress);
     Set<Namespace> known = new HashSet<>(begun);
     known.addAll(listed.collections().keySet());
-    Map<String, Set<String>> unused = target.unusedMappings(known);
+    Map<String, Set<String>> unused = target.parts().unusedMappings(known);
     if (unused.isEmpty()) {
       return Optional.empty();
     }

@@ -98,9 +98,14 @@ public record OwnerCheck(Wiring wiring, PipelineConfig pipeline) {
   public Map<Namespace, String> foreignData(
       Map<Namespace, UUID> listed, Optional<Checkpoint> stored) {
     CopyState progress = stored.map(Checkpoint::copy).orElse(CopyState.NONE);
-    Set<Namespace> begun = OccupiedTables.begunIn(progress);
-    Map<Namespace, String> found =
-        new HashMap<>(pipeline.target().foreignRows(pipeline.name(), listed.keySet(), begun));
+    Set<Namespace> unwritten = new HashSet<>(listed.keySet());
+    unwritten.removeAll(OccupiedTables.begunIn(progress));
+    Map<Namespace, String> found = new HashMap<>();
+    pipeline
+        .target()
+        .parts()
+        .foreignData()
+        .ifPresent(it -> found.putAll(it.find(pipeline.name(), unwritten)));
     withView((store, tables) -> filledByOthers(store, tables, listed, stored))
         .orElse(Map.of())
         .forEach((name, it) -> {

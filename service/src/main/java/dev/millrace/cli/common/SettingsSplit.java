@@ -28,7 +28,7 @@ final class SettingsSplit {
     this.database = database;
     this.views = views.stream().flatMap(it -> Stream.of(it, database + "." + it)).toList();
     mappings.addAll(target.traits().namedCollections().keySet());
-    mappings.addAll(target.unusedMappings(Set.of()).keySet());
+    mappings.addAll(target.parts().unusedMappings(Set.of()).keySet());
   }
 
   boolean concernsCollections(String assignment) {

@@ -1,7 +1,6 @@
 package dev.millrace.targets.crate;
 
 import dev.millrace.deadletters.MisfitPolicy;
-import dev.millrace.internal.LimitedTarget;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.model.Change;
 import dev.millrace.model.Finding;
@@ -31,7 +30,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -51,7 +49,7 @@ public record CrateTarget(
     OnForeignTable onForeignTable,
     boolean isNative,
     Optional<Integer> shards)
-    implements TableTarget, LimitedTarget {
+    implements TableTarget {
   private static final String NEW_TABLES_ONLY =
       "It has no effect on existing tables. Set it back, or fill new tables with another pipeline name and `sink.schema`";
 
@@ -134,11 +132,6 @@ public record CrateTarget(
   }
 
   @Override
-  public Optional<Finding> checkRoom(String pipeline, Set<Namespace> collections) {
-    return ShardCheck.run(this, pipeline, collections);
-  }
-
-  @Override
   public List<Finding> check(Trial trial) {
     List<Finding> findings = new ArrayList<>(CrateCheck.run(this));
     if (findings.stream().noneMatch(it -> it.level() == Finding.Level.FAULT)) {
@@ -162,7 +155,11 @@ public record CrateTarget(
 
   @Override
   public TargetParts parts() {
-    return TableTarget.super.parts().withOwners(this::openTables).withUpgrades(this::upgrade);
+    return TableTarget.super
+        .parts()
+        .withOwners(this::openTables)
+        .withUpgrades(this::upgrade)
+        .withRoomCheck((pipeline, collections) -> ShardCheck.run(this, pipeline, collections));
   }
 
   @Override

@@ -82,9 +82,17 @@ class CrateLimitsTest extends ColumnsFixture {
         IntStream.range(0, 300)
             .mapToObj(it -> new Namespace("shop", "t" + it))
             .collect(Collectors.toSet());
-    assertThat(crate.config().checkRoom("orders", tenants).orElseThrow().message())
+    assertThat(
+            crate
+                .config()
+                .parts()
+                .roomCheck()
+                .orElseThrow()
+                .check("orders", tenants)
+                .orElseThrow()
+                .message())
         .contains("300 new tables", "sink.shards: 1");
-    assertThat(config().checkRoom("orders", tenants)).isEmpty();
+    assertThat(config().parts().roomCheck().orElseThrow().check("orders", tenants)).isEmpty();
     write(fenced(config()), "{_id: 1}");
     assertThat(
             crate.query(
@@ -118,7 +126,8 @@ class CrateLimitsTest extends ColumnsFixture {
           .extracting(Finding::message)
           .asString()
           .contains(expected);
-      assertThat(target.checkRoom("orders", Set.of(ORDERS))).isEmpty();
+      assertThat(target.parts().roomCheck().orElseThrow().check("orders", Set.of(ORDERS)))
+          .isEmpty();
       assertThat(crate.tables()).isEmpty();
     } finally {
       crate.run("DROP USER " + user);

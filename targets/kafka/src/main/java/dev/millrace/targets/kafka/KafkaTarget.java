@@ -9,7 +9,6 @@ import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Finding;
 import dev.millrace.model.LastingSetting;
-import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
 import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.settings.Secret;
@@ -31,7 +30,6 @@ import dev.millrace.targets.kafka.write.KafkaSink;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** A configured Kafka target, which opens its sink, stores and checks. */
 record KafkaTarget(
@@ -75,13 +73,6 @@ record KafkaTarget(
   }
 
   @Override
-  public Map<Namespace, String> foreignRows(
-      String pipeline, Set<Namespace> collections, Set<Namespace> recorded) {
-    return KafkaCheck.foreignRecords(
-        this, collections.stream().filter(it -> !recorded.contains(it)).toList());
-  }
-
-  @Override
   public TargetTraits traits() {
     String place = String.join(",", servers.stream().sorted().toList()) + "/" + stateTopic;
     return TargetTraits.USUAL
@@ -98,7 +89,9 @@ record KafkaTarget(
         TargetParts.NONE
             .withPositions(this::positions)
             .withDeadLetters(this::deadLetters)
-            .withRemovals(this::recordsToRemove);
+            .withRemovals(this::recordsToRemove)
+            .withForeignData(
+                (_, collections) -> KafkaCheck.foreignRecords(this, List.copyOf(collections)));
     return value == ValueForm.DOCUMENT
         ? parts.withTables(pipeline -> new KafkaTableView(this, pipeline))
         : parts;

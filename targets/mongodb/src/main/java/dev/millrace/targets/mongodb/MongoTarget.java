@@ -188,7 +188,8 @@ public record MongoTarget(
         .withDeadLetters(this::deadLetters)
         .withOwners(this::openTables)
         .withCutovers(this::cutover)
-        .withRemovals(this::recordsToRemove);
+        .withRemovals(this::recordsToRemove)
+        .withNameMapping(this::unusedMappings);
   }
 
   private OwnedTables openTables(String pipeline) {
@@ -211,8 +212,7 @@ public record MongoTarget(
                 .collect(Collectors.toSet()));
   }
 
-  @Override
-  public Map<String, Set<String>> unusedMappings(Set<Namespace> collections) {
+  private Map<String, Set<String>> unusedMappings(Set<Namespace> collections) {
     Set<String> used = new HashSet<>();
     collections.forEach(it -> used.addAll(List.of(it.database(), it.toString())));
     Set<String> unused = new TreeSet<>(namespaces.keySet());

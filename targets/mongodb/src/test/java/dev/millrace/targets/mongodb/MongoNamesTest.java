@@ -67,7 +67,7 @@ class MongoNamesTest extends MongoFixture {
     assertThat(names.of(ORDERS)).hasToString("copy.orders");
     assertThat(names.of(new Namespace("shop", "a*"))).hasToString("other.b");
     assertThat(names.sourcesOf(new Namespace("copy", "orders"))).contains(ORDERS);
-    assertThat(target(withStars).unusedMappings(Set.of(old))).isEmpty();
+    assertThat(target(withStars).parts().unusedMappings(Set.of(old))).isEmpty();
   }
 
   @Test

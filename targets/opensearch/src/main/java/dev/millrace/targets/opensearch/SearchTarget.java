@@ -196,11 +196,11 @@ public record SearchTarget(
         .withPositionKeeper(this::positions)
         .withOwners(this::openTables)
         .withRebuilds(this::rebuild)
-        .withSettingAdvice(this::suggestSetting);
+        .withSettingAdvice(this::suggestSetting)
+        .withNameMapping(this::unusedMappings);
   }
 
-  @Override
-  public Map<String, Set<String>> unusedMappings(Set<Namespace> collections) {
+  private Map<String, Set<String>> unusedMappings(Set<Namespace> collections) {
     Set<String> unused = new TreeSet<>(names.chosen().keySet());
     collections.forEach(it -> unused.remove(IndexNames.valid(tables.name().of(it))));
     return unused.isEmpty() ? Map.of() : Map.of("sink.indexes", unused);
