@@ -74,6 +74,7 @@ class ArchitectureTest {
               "dev.millrace.sink",
               "dev.millrace.sink.batch",
               "dev.millrace.sink.parts",
+              "dev.millrace.source.parts",
               "dev.millrace.checkpoint",
               "dev.millrace.ha",
               "java..",
@@ -90,6 +91,7 @@ class ArchitectureTest {
           .resideInAnyPackage(
               "dev.millrace.model..",
               "dev.millrace.source",
+              "dev.millrace.source.parts",
               "dev.millrace.sink..",
               "dev.millrace.checkpoint",
               "dev.millrace.ha",

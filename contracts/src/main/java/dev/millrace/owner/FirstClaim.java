@@ -1,9 +1,9 @@
 package dev.millrace.owner;
 
-import dev.millrace.checkpoint.internal.scope.PrivateFingerprints;
 import dev.millrace.checkpoint.internal.scope.StoredScope;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.internal.CollectionUuids;
+import dev.millrace.source.PrivateFingerprints;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

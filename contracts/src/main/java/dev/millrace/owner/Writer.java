@@ -1,9 +1,9 @@
 package dev.millrace.owner;
 
-import dev.millrace.checkpoint.internal.scope.PrivateFingerprints;
 import dev.millrace.checkpoint.internal.scope.RowRules;
 import dev.millrace.checkpoint.internal.scope.StoredScope;
 import dev.millrace.model.internal.DeploymentId;
+import dev.millrace.source.PrivateFingerprints;
 import dev.millrace.source.Source;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -70,7 +70,7 @@ public record Writer(
     if (!DeploymentId.parse(deployment).isUnique()) {
       deployment = DeploymentId.withUser(deployment, origin.userId().get());
     }
-    PrivateFingerprints privateFields = PrivateFingerprints.of(source);
+    PrivateFingerprints privateFields = source.traits().privateFields();
     boolean hidesFields = !privateFields.paths().isEmpty();
     return new Writer(
         store.pipeline(),

@@ -5,17 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.checkpoint.AuditStore;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.internal.AdoptingStore;
-import dev.millrace.checkpoint.internal.scope.PrivateFingerprints;
 import dev.millrace.model.Batch;
 import dev.millrace.owner.Origin;
 import dev.millrace.source.CopySource;
-import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
-import dev.millrace.source.internal.exact.TimedSource;
-import dev.millrace.source.internal.rounds.PollEnd;
 import dev.millrace.source.internal.views.Leeway;
 import dev.millrace.source.internal.views.ViewProgress;
-import dev.millrace.source.internal.views.ViewState;
 import java.lang.reflect.Array;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -41,7 +36,6 @@ import java.util.stream.Stream;
  * <pre>{@code
  * Forwarding.of(Source.class, Renamed::new)
  *     .declines("scope", "it has a scope of its own")
- *     .declines(TimedSource.class, "its lookups read the present")
  *     .check();
  * }</pre>
  */
@@ -49,12 +43,6 @@ public final class Forwarding<T> {
   /** The side interfaces of each type that has any. */
   public static final Map<Class<?>, List<Class<?>>> SIDES =
       Map.of(
-          Source.class,
-              List.of(
-                  TimedSource.class,
-                  PollEnd.Reporting.class,
-                  PrivateFingerprints.Known.class,
-                  ViewState.Known.class),
           SourceOpener.class, List.of(Origin.Known.class),
           CopySource.class, List.of(Leeway.InSource.class),
           Batch.class, List.of(ViewProgress.InBatch.class),

@@ -1,6 +1,5 @@
 package dev.millrace.testing;
 
-import dev.millrace.checkpoint.internal.scope.PrivateFingerprints;
 import dev.millrace.model.Batch;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
@@ -11,13 +10,10 @@ import dev.millrace.source.CopySource;
 import dev.millrace.source.OplogState;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
+import dev.millrace.source.SourceTraits;
 import dev.millrace.source.StartFrom;
-import dev.millrace.source.internal.exact.DocumentTimes;
-import dev.millrace.source.internal.exact.TimedSource;
-import dev.millrace.source.internal.rounds.PollEnd;
-import dev.millrace.source.internal.views.ViewState;
+import dev.millrace.source.parts.SourceParts;
 import dev.millrace.testing.Hooks.Point;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,17 +36,7 @@ record HookedOpener(Hooks hooks, SourceOpener inner) implements SourceOpener, Or
     return new HookedCopySource(hooks, inner.copying(edits));
   }
 
-  private record HookedSource(Hooks hooks, Source inner)
-      implements TimedSource, PrivateFingerprints.Known, PollEnd.Reporting, ViewState.Known {
-    @Override
-    public List<ViewState> viewStates() {
-      return ViewState.of(inner);
-    }
-
-    @Override
-    public PrivateFingerprints privateFingerprints() {
-      return PrivateFingerprints.of(inner);
-    }
+  private record HookedSource(Hooks hooks, Source inner) implements Source {
 
     /** Tests wait for what the stream says; a patient read would make each of them wait longer. */
     private static final long LONGEST_WAIT_MILLIS = 20;
@@ -61,31 +47,6 @@ record HookedOpener(Hooks hooks, SourceOpener inner) implements SourceOpener, Or
     }
 
     @Override
-    public PollEnd lastPollEnd() {
-      return PollEnd.of(inner);
-    }
-
-    @Override
-    public Duration idleDelay() {
-      return inner.idleDelay();
-    }
-
-    @Override
-    public Optional<DocumentTimes> documentTimes() {
-      return TimedSource.timesOf(inner);
-    }
-
-    @Override
-    public Optional<Duration> scanEvery() {
-      return inner.scanEvery();
-    }
-
-    @Override
-    public boolean isOfViews() {
-      return inner.isOfViews();
-    }
-
-    @Override
     public String deployment() {
       return inner.deployment();
     }
@@ -93,6 +54,16 @@ record HookedOpener(Hooks hooks, SourceOpener inner) implements SourceOpener, Or
     @Override
     public String scope() {
       return inner.scope();
+    }
+
+    @Override
+    public SourceTraits traits() {
+      return inner.traits();
+    }
+
+    @Override
+    public SourceParts parts() {
+      return inner.parts();
     }
 
     @Override

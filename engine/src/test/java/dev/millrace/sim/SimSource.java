@@ -9,10 +9,12 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.model.Position;
+import dev.millrace.source.Source;
+import dev.millrace.source.SourceTraits;
 import dev.millrace.source.StartFrom;
 import dev.millrace.source.internal.exact.DocumentTimes;
-import dev.millrace.source.internal.exact.TimedSource;
 import dev.millrace.source.internal.rounds.PollEnd;
+import dev.millrace.source.parts.SourceParts;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -24,7 +26,7 @@ import org.bson.BsonTimestamp;
 import org.jspecify.annotations.Nullable;
 
 /** One change stream on the simulated deployment. */
-final class SimSource implements TimedSource, PollEnd.Reporting {
+final class SimSource implements Source {
   private final World world;
   private final SimMongo mongo;
   private final Set<Namespace> scope;
@@ -107,8 +109,14 @@ final class SimSource implements TimedSource, PollEnd.Reporting {
   }
 
   @Override
-  public Optional<DocumentTimes> documentTimes() {
-    return world.marksExactCommits ? Optional.of(new PostImageTimes()) : Optional.empty();
+  public SourceTraits traits() {
+    return SourceTraits.USUAL;
+  }
+
+  @Override
+  public SourceParts parts() {
+    SourceParts parts = SourceParts.NONE.withPollReport(this::lastPollEnd);
+    return world.marksExactCommits ? parts.withDocumentTimes(new PostImageTimes()) : parts;
   }
 
   /** The times of a stream whose events bring their own documents. */
@@ -166,8 +174,7 @@ final class SimSource implements TimedSource, PollEnd.Reporting {
   }
 
   /** Ignores backlogs and transactions, because a pause must be harmless wherever it falls. */
-  @Override
-  public PollEnd lastPollEnd() {
+  private PollEnd lastPollEnd() {
     return hadChanges ? PollEnd.CAUGHT_UP : PollEnd.QUIET;
   }
 

@@ -151,14 +151,14 @@ public final class ViewOpener implements SourceOpener, Origin.Known {
       last = new Start(edits, views, inputs, new ViewSnapshots.Use.Scanning());
       Source stream =
           inputs.open(checkpoint.map(it -> ofInputs(it, views)), first, CopyState.Edits.NONE);
-      if (stream.scanEvery().isPresent() != (views.topology() == Topology.SCANNED)) {
+      if (stream.traits().scanEvery().isPresent() != (views.topology() == Topology.SCANNED)) {
         stream.close();
         throw Failure.transientFailure(
             "MR-SCAN-AHEAD",
             "Millrace cannot follow the views yet, because the server is changing between scans and its change stream. If that lasts, check MongoDB's clock",
             null);
       }
-      if (stream.scanEvery().isPresent()) {
+      if (stream.traits().scanEvery().isPresent()) {
         client.close();
         ViewStream scanned = new ViewStream(stream, views);
         scanned.checked(states);

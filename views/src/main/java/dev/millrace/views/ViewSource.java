@@ -1,5 +1,7 @@
 package dev.millrace.views;
 
+import static dev.millrace.source.SourceTraits.Flag.OF_VIEWS;
+
 import com.mongodb.MongoCommandException;
 import com.mongodb.client.MongoClient;
 import dev.millrace.internal.log.LogContext;
@@ -12,11 +14,13 @@ import dev.millrace.model.Landmark;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.ViewChanges;
 import dev.millrace.source.Source;
+import dev.millrace.source.SourceTraits;
 import dev.millrace.source.internal.rounds.PollEnd;
 import dev.millrace.source.internal.views.ViewProgress;
 import dev.millrace.source.internal.views.ViewState;
 import dev.millrace.source.mongo.connection.MongoClients;
 import dev.millrace.source.mongo.connection.MongoFailures;
+import dev.millrace.source.parts.SourceParts;
 import dev.millrace.views.ViewFollower.Step;
 import dev.millrace.views.plan.View;
 import dev.millrace.views.query.Aggregations;
@@ -150,12 +154,9 @@ public final class ViewSource extends ViewStream {
     return aggregations.translated("reading the rows of views", () -> batch(next(waitMillis)));
   }
 
-  /** Views take their steps only during polls, so a pause would delay their open work. */
-  @Override
-  public PollEnd lastPollEnd() {
-    boolean hasOpenWork =
-        openSince() != KeyChanges.NONE_OPEN || followers.stream().anyMatch(ViewFollower::isRunning);
-    return hasOpenWork ? PollEnd.UNFINISHED : super.lastPollEnd();
+  private boolean hasOpenWork() {
+    return openSince() != KeyChanges.NONE_OPEN
+        || followers.stream().anyMatch(ViewFollower::isRunning);
   }
 
   private @Nullable Step next(long waitMillis) {
@@ -260,7 +261,7 @@ public final class ViewSource extends ViewStream {
   }
 
   @Override
-  public List<ViewState> viewStates() {
+  List<ViewState> viewStates() {
     return super.viewStates().stream().map(this::described).toList();
   }
 
@@ -325,8 +326,16 @@ public final class ViewSource extends ViewStream {
   }
 
   @Override
-  public boolean isOfViews() {
-    return true;
+  public SourceTraits traits() {
+    return super.traits().with(OF_VIEWS);
+  }
+
+  /** Views take their steps only during polls, so a pause would delay their open work. */
+  @Override
+  public SourceParts parts() {
+    SourceParts ofStream = super.parts();
+    return ofStream.withPollReport(
+        () -> hasOpenWork() ? PollEnd.UNFINISHED : ofStream.lastPollEnd());
   }
 
   @Override

@@ -1,9 +1,11 @@
 package dev.millrace.views;
 
-import dev.millrace.checkpoint.internal.scope.PrivateFingerprints;
+import dev.millrace.source.PrivateFingerprints;
 import dev.millrace.source.Source;
+import dev.millrace.source.SourceTraits;
 import dev.millrace.source.internal.ForwardingSource;
 import dev.millrace.source.internal.views.ViewState;
+import dev.millrace.source.parts.SourceParts;
 import dev.millrace.views.query.ResolvedViews;
 import java.util.List;
 
@@ -34,8 +36,7 @@ public sealed class ViewStream extends ForwardingSource permits ViewSource {
     states = latest;
   }
 
-  @Override
-  public List<ViewState> viewStates() {
+  List<ViewState> viewStates() {
     return states;
   }
 
@@ -45,7 +46,12 @@ public sealed class ViewStream extends ForwardingSource permits ViewSource {
   }
 
   @Override
-  public PrivateFingerprints privateFingerprints() {
-    return privateFields;
+  public SourceTraits traits() {
+    return super.traits().withPrivateFields(privateFields);
+  }
+
+  @Override
+  public SourceParts parts() {
+    return super.parts().withViewReport(this::viewStates);
   }
 }

@@ -439,7 +439,9 @@ class DifferencesTest extends OrderTotals {
             Scanning.NEVER.once(),
             Optional.empty());
     try (Source source = opener.open(Optional.empty(), new StartFrom.Now(), CopyState.Edits.NONE)) {
-      assertThat(ViewState.of(source)).extracting(ViewState::method).containsExactly("by group");
+      assertThat(source.parts().viewStates())
+          .extracting(ViewState::method)
+          .containsExactly("by group");
     }
     assertThat(opener.check(Set.of()).findings()).allMatch(ViewOpener::describesWay);
   }

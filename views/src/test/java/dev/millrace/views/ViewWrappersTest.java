@@ -1,8 +1,7 @@
 package dev.millrace.views;
 
-import dev.millrace.checkpoint.internal.scope.PrivateFingerprints;
+import dev.millrace.source.PrivateFingerprints;
 import dev.millrace.source.Source;
-import dev.millrace.source.internal.exact.TimedSource;
 import dev.millrace.table.DeclaredTypes;
 import dev.millrace.testing.Forwarding;
 import org.junit.jupiter.api.Test;
@@ -13,9 +12,6 @@ class ViewWrappersTest {
   void theStreamForwardsAllThatDoesNotDescribeViews() {
     Forwarding.of(Source.class, it -> new ViewStream(it, "views", PrivateFingerprints.NONE))
         .declines("scope", "the checkpoint names the views")
-        .declines("privateFingerprints", "the private fields are those of the views")
-        .declines("viewStates", "the wrapped stream has only collections")
-        .declines(TimedSource.class, "rows are computed later than their events")
         .check();
   }
 

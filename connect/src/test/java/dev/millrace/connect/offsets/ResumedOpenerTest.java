@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.model.Batch;
 import dev.millrace.source.Source;
-import dev.millrace.source.internal.exact.TimedSource;
 import dev.millrace.source.internal.views.ViewProgress;
 import dev.millrace.testing.Forwarding;
 import org.junit.jupiter.api.Test;
@@ -36,7 +35,6 @@ class ResumedOpenerTest {
   void theSourceForwardsAllButItsScope() {
     Forwarding.of(Source.class, ResumedOpenerTest::resumed)
         .declines("scope", "offsets have a hash of the names")
-        .declines(TimedSource.class, "the connector's lookups read the present")
         .check();
   }
 

@@ -1,26 +1,19 @@
 package dev.millrace.source.internal;
 
-import dev.millrace.checkpoint.internal.scope.PrivateFingerprints;
 import dev.millrace.model.Batch;
-import dev.millrace.model.Failure;
-import dev.millrace.model.Landmark;
 import dev.millrace.model.Position;
 import dev.millrace.source.Source;
-import dev.millrace.source.internal.rounds.PollEnd;
-import dev.millrace.source.internal.views.ViewState;
-import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
-import java.util.function.DoubleSupplier;
+import dev.millrace.source.SourceTraits;
+import dev.millrace.source.internal.exact.DocumentTimes;
+import dev.millrace.source.parts.SourceParts;
 
 /**
  * Passes every call to another source, so that a subclass overrides only what it changes.
  *
- * <p>It is not a {@code TimedSource}, because the times of the wrapped source may be wrong for the
- * documents that a subclass delivers.
+ * <p>It lacks the part {@link DocumentTimes}, because the times of the wrapped source may be wrong
+ * for the documents that a subclass delivers.
  */
-public abstract class ForwardingSource
-    implements Source, PollEnd.Reporting, PrivateFingerprints.Known, ViewState.Known {
+public abstract class ForwardingSource implements Source {
   private final Source source;
 
   /**
@@ -46,23 +39,13 @@ public abstract class ForwardingSource
   }
 
   @Override
-  public Optional<Duration> scanEvery() {
-    return source.scanEvery();
+  public SourceTraits traits() {
+    return source.traits();
   }
 
   @Override
-  public boolean isOfViews() {
-    return source.isOfViews();
-  }
-
-  @Override
-  public boolean skipsChanges() {
-    return source.skipsChanges();
-  }
-
-  @Override
-  public Optional<Landmark> landmark(long floor) {
-    return source.landmark(floor);
+  public SourceParts parts() {
+    return source.parts().without(DocumentTimes.class);
   }
 
   @Override
@@ -73,41 +56,6 @@ public abstract class ForwardingSource
   @Override
   public void keepAlive() {
     source.keepAlive();
-  }
-
-  @Override
-  public void limitMemory(DoubleSupplier fraction) {
-    source.limitMemory(fraction);
-  }
-
-  @Override
-  public void beforeLargeDocument(Runnable awaitRoom) {
-    source.beforeLargeDocument(awaitRoom);
-  }
-
-  @Override
-  public Duration idleDelay() {
-    return source.idleDelay();
-  }
-
-  @Override
-  public Optional<Failure> silence() {
-    return source.silence();
-  }
-
-  @Override
-  public PollEnd lastPollEnd() {
-    return PollEnd.of(source);
-  }
-
-  @Override
-  public PrivateFingerprints privateFingerprints() {
-    return PrivateFingerprints.of(source);
-  }
-
-  @Override
-  public List<ViewState> viewStates() {
-    return ViewState.of(source);
   }
 
   @Override

@@ -1,10 +1,14 @@
 package dev.millrace.source.internal;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.model.Batch;
+import dev.millrace.model.Landmark;
 import dev.millrace.source.Source;
-import dev.millrace.source.internal.exact.TimedSource;
+import dev.millrace.source.internal.exact.DocumentTimes;
+import dev.millrace.source.parts.RestoreCheck;
+import dev.millrace.source.parts.SourceParts;
 import dev.millrace.testing.Forwarding;
 import org.junit.jupiter.api.Test;
 
@@ -12,9 +16,21 @@ class ForwardingSourceTest {
 
   @Test
   void forwardsEverything() {
-    Forwarding.of(Source.class, it -> new ForwardingSource(it) {})
-        .declines(TimedSource.class, "a subclass may deliver other documents")
-        .check();
+    Forwarding.of(Source.class, it -> new ForwardingSource(it) {}).check();
+  }
+
+  @Test
+  void handsOutThePartsOfItsSourceButNotTheTimesOfDocuments() {
+    RestoreCheck restoreCheck = _ -> Landmark.NOT_FOUND;
+    SourceParts all =
+        SourceParts.NONE
+            .withRestoreCheck(restoreCheck)
+            .withDocumentTimes(Forwarding.stub(DocumentTimes.class));
+
+    SourceParts parts = new ForwardingSource(Forwarding.stub(Source.class, all)) {}.parts();
+
+    assertThat(parts.restoreCheck()).containsSame(restoreCheck);
+    assertThat(parts.documentTimes()).isEmpty();
   }
 
   @Test
@@ -22,10 +38,7 @@ class ForwardingSourceTest {
     assertThatThrownBy(
             Forwarding.of(Source.class, Careless::new).declines("scope", "no reason")::check)
         .hasMessageContainingAll(
-            "keepAlive is not forwarded",
-            "poll is not forwarded",
-            "TimedSource is not implemented",
-            "scope is declined needlessly");
+            "keepAlive is not forwarded", "poll is not forwarded", "scope is declined needlessly");
   }
 
   private static final class Careless extends ForwardingSource {

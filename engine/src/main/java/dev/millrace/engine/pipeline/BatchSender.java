@@ -82,7 +82,7 @@ final class BatchSender {
     SinkParts parts = opened.sink().parts();
     this.commits = parts.commits().orElse(null);
     this.suspending = parts.suspending();
-    this.idleDelay = opened.source().idleDelay();
+    this.idleDelay = opened.source().traits().idleDelay();
     this.acknowledged = opened.start();
     this.sent = opened.start();
     this.sequencer = sequencer;

@@ -19,7 +19,6 @@ import dev.millrace.model.Term;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
 import dev.millrace.source.internal.exact.DocumentTimes;
-import dev.millrace.source.internal.exact.TimedSource;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -63,7 +62,7 @@ record FirstCheckpoint(Checkpoint checkpoint, Optional<DocumentTimes> documentTi
     }
     start = StartRenames.find(plan.holds(), source, settled.ownership()).notedIn(start);
     Optional<DocumentTimes> documentTimes =
-        TimedSource.timesOf(source.stream()).filter(any -> ExactStart.suits(target.sink()));
+        source.stream().parts().documentTimes().filter(any -> ExactStart.suits(target.sink()));
     if (documentTimes.isPresent()) {
       // A document that was looked up can be newer than its event. The target is "exact", which
       // means in a state that the source really had, only when the stream has caught up with the
@@ -176,7 +175,9 @@ record FirstCheckpoint(Checkpoint checkpoint, Optional<DocumentTimes> documentTi
             .map(it -> it.position().clusterTime())
             .orElse(ClusterTime.NONE);
     return source
-        .landmark(searchFrom)
+        .parts()
+        .restoreCheck()
+        .map(it -> it.landmark(searchFrom))
         .map(it -> previous == null ? it : previous.orLater(it))
         .orElse(previous);
   }

@@ -1,6 +1,7 @@
 package dev.millrace.engine.pipeline;
 
-import dev.millrace.checkpoint.internal.scope.PrivateFingerprints;
+import static dev.millrace.source.SourceTraits.Flag.SKIPS_CHANGES;
+
 import dev.millrace.checkpoint.internal.scope.RestoredSource;
 import dev.millrace.engine.PipelinePlan;
 import dev.millrace.engine.pipeline.StartFacts.History;
@@ -99,7 +100,7 @@ record OpenedSource(
         source.opened(),
         source.deployment(),
         source.scope(),
-        PrivateFingerprints.of(source),
-        source.skipsChanges());
+        source.traits().privateFields(),
+        source.traits().has(SKIPS_CHANGES));
   }
 }

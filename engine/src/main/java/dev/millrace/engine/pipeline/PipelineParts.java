@@ -1,5 +1,7 @@
 package dev.millrace.engine.pipeline;
 
+import static dev.millrace.source.SourceTraits.Flag.OF_VIEWS;
+
 import dev.millrace.checkpoint.internal.scope.StoredScope;
 import dev.millrace.engine.PipelinePlan;
 import dev.millrace.engine.snapshot.DurableState;
@@ -73,8 +75,14 @@ record PipelineParts(
       ResourceStack resources) {
     LongSupplier nanoClock = context.nanoClock();
     CopySource copySource = opened.copySource();
-    opened.source().limitMemory(plan.memory()::fraction);
-    opened.source().beforeLargeDocument(() -> BatchFiller.awaitTurn(plan.memory()));
+    opened
+        .source()
+        .parts()
+        .memoryLimits()
+        .ifPresent(it -> {
+          it.limitMemory(plan.memory()::fraction);
+          it.beforeLargeDocument(() -> BatchFiller.awaitTurn(plan.memory()));
+        });
     EventQueue queue = new EventQueue(() -> plan.memory().ofReadAhead(plan.readAheadBytes()));
     ReadRequests reads = new ReadRequests(queue::wake, copySource);
     ReadRounds rounds = new ReadRounds(plan.gather(), nanoClock);
@@ -102,8 +110,8 @@ record PipelineParts(
             name -> copySource != null && copySource.follows(name),
             plan.holds(),
             opened.start());
-    opened.source().scanEvery().ifPresent(coordinator::scanEvery);
-    if (opened.source().isOfViews()) {
+    opened.source().traits().scanEvery().ifPresent(coordinator::scanEvery);
+    if (opened.source().traits().has(OF_VIEWS)) {
       coordinator.followViews();
     }
     metrics.tablesReached(coordinator.freshness());
@@ -128,7 +136,7 @@ record PipelineParts(
       source.close();
       throw Failure.fatal("MR-SCAN-REFUSED", "a scan has no changes to read again");
     }
-    source.limitMemory(plan.memory()::fraction);
+    source.parts().memoryLimits().ifPresent(it -> it.limitMemory(plan.memory()::fraction));
     return source;
   }
 

@@ -3,7 +3,7 @@ package dev.millrace.engine.pipeline;
 import dev.millrace.internal.memory.MemoryShare;
 import dev.millrace.model.Batch;
 import dev.millrace.source.Source;
-import dev.millrace.source.internal.rounds.PollEnd;
+import dev.millrace.source.parts.SourceParts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReadStage implements Stage {
   private final Source source;
+  private final SourceParts parts;
   private final EventQueue queue;
   private final MetricsRecorder metrics;
   private final MemoryShare memory;
@@ -29,6 +30,7 @@ final class ReadStage implements Stage {
     this.rounds = rounds;
     this.memory = memory;
     this.source = source;
+    this.parts = source.parts();
     this.queue = queue;
     this.metrics = metrics;
   }
@@ -55,7 +57,7 @@ final class ReadStage implements Stage {
         return Progress.IDLE;
       }
       batch = source.poll(queue.pollMillis());
-      rounds.polled(PollEnd.of(source));
+      rounds.polled(parts.lastPollEnd());
       queue.requestPause(rounds.pauseMillis() > 0);
       metrics.read(batch.bytes(), batch.sourceTime());
     }

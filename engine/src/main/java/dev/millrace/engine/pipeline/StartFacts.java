@@ -1,6 +1,5 @@
 package dev.millrace.engine.pipeline;
 
-import dev.millrace.checkpoint.internal.scope.PrivateFingerprints;
 import dev.millrace.checkpoint.internal.scope.RestoredSource;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
@@ -10,6 +9,7 @@ import dev.millrace.model.Position;
 import dev.millrace.model.internal.DeploymentId;
 import dev.millrace.model.internal.DeploymentId.Sameness;
 import dev.millrace.source.CopyPlan.Overwrite;
+import dev.millrace.source.PrivateFingerprints;
 import dev.millrace.source.Source;
 import java.util.Map;
 import java.util.Optional;

@@ -24,6 +24,7 @@ import dev.millrace.sink.parts.Postponing;
 import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.sink.parts.TableTimes;
 import dev.millrace.source.internal.views.ViewState;
+import dev.millrace.source.parts.SilenceReport;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -168,7 +169,10 @@ public final class Supervisor implements AutoCloseable {
   public Optional<Failure> silence() {
     return loop.watchdog
         .silence()
-        .or(() -> loop.running().flatMap(it -> it.opened().source().silence()));
+        .or(() ->
+            loop.running()
+                .flatMap(it -> it.opened().source().parts().silenceReport())
+                .flatMap(SilenceReport::silence));
   }
 
   public PipelineMetrics metrics() {
@@ -222,7 +226,7 @@ public final class Supervisor implements AutoCloseable {
 
   /** How the pipeline keeps its views current; empty while it does not run. */
   public List<ViewState> views() {
-    return loop.running().map(it -> ViewState.of(it.opened().source())).orElse(List.of());
+    return loop.running().map(it -> it.opened().source().parts().viewStates()).orElse(List.of());
   }
 
   /**

@@ -7,12 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Owner;
-import dev.millrace.checkpoint.internal.scope.PrivateFingerprints;
 import dev.millrace.checkpoint.internal.scope.RowRules;
 import dev.millrace.engine.PipelinePlan;
 import dev.millrace.engine.supervisor.Fakes;
 import dev.millrace.ha.SoloLeadership;
 import dev.millrace.model.Checkpoint;
+import dev.millrace.model.Landmark;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.model.Term;
@@ -32,9 +32,13 @@ import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.source.CopyPlan;
 import dev.millrace.source.CopyPlan.Overwrite;
 import dev.millrace.source.CopySource;
+import dev.millrace.source.PrivateFingerprints;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
+import dev.millrace.source.SourceTraits;
 import dev.millrace.source.StartFrom;
+import dev.millrace.source.parts.RestoreCheck;
+import dev.millrace.source.parts.SourceParts;
 import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.SinkOpener;
 import dev.millrace.targets.TargetTraits;
@@ -225,7 +229,18 @@ class PipelineStartTest {
     Source stream =
         stub(
             "stream",
-            Map.of("opened", Fakes.position(0), "deployment", "admin:production", "scope", scope),
+            Map.of(
+                "opened",
+                Fakes.position(0),
+                "deployment",
+                "admin:production",
+                "scope",
+                scope,
+                "traits",
+                SourceTraits.USUAL,
+                "parts",
+                SourceParts.NONE.withRestoreCheck(
+                    recording("stream", RestoreCheck.class, _ -> Landmark.NOT_FOUND))),
             Source.class);
     CopySource.Listing listing =
         new CopySource.Listing(

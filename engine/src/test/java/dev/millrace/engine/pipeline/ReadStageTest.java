@@ -9,7 +9,9 @@ import dev.millrace.internal.memory.MemoryShare;
 import dev.millrace.model.Batch;
 import dev.millrace.model.Position;
 import dev.millrace.source.Source;
+import dev.millrace.source.SourceTraits;
 import dev.millrace.source.internal.rounds.PollEnd;
+import dev.millrace.source.parts.SourceParts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,7 +95,7 @@ class ReadStageTest {
     return source.polledAt;
   }
 
-  private final class Scripted implements Source, PollEnd.Reporting {
+  private final class Scripted implements Source {
     final List<Integer> polledAt = new ArrayList<>();
     PollEnd end = PollEnd.QUIET;
     int keptAlive;
@@ -102,11 +104,6 @@ class ReadStageTest {
     public Batch poll(long waitMillis) {
       polledAt.add(millis);
       return Fakes.emptyBatch();
-    }
-
-    @Override
-    public PollEnd lastPollEnd() {
-      return end;
     }
 
     @Override
@@ -127,6 +124,16 @@ class ReadStageTest {
     @Override
     public String scope() {
       return "d/*";
+    }
+
+    @Override
+    public SourceTraits traits() {
+      return SourceTraits.USUAL;
+    }
+
+    @Override
+    public SourceParts parts() {
+      return SourceParts.NONE.withPollReport(() -> end);
     }
 
     @Override

@@ -5,7 +5,6 @@ import static org.junit.jupiter.params.provider.Arguments.argumentSet;
 
 import dev.millrace.checkpoint.internal.age.Freshness;
 import dev.millrace.checkpoint.internal.age.TableTime;
-import dev.millrace.checkpoint.internal.scope.PrivateFingerprints;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
@@ -17,6 +16,7 @@ import dev.millrace.model.Position;
 import dev.millrace.model.Term;
 import dev.millrace.source.CopyPlan.HistoryLost;
 import dev.millrace.source.CopyPlan.Overwrite;
+import dev.millrace.source.PrivateFingerprints;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

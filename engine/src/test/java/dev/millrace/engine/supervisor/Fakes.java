@@ -28,7 +28,9 @@ import dev.millrace.source.CopyPlan;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
+import dev.millrace.source.SourceTraits;
 import dev.millrace.source.StartFrom;
+import dev.millrace.source.parts.SourceParts;
 import dev.millrace.targets.SinkOpener;
 import dev.millrace.targets.TargetTraits;
 import dev.millrace.testing.Patience;
@@ -148,6 +150,16 @@ public final class Fakes {
         @Override
         public String scope() {
           return "d/*";
+        }
+
+        @Override
+        public SourceTraits traits() {
+          return SourceTraits.USUAL;
+        }
+
+        @Override
+        public SourceParts parts() {
+          return SourceParts.NONE;
         }
 
         @Override

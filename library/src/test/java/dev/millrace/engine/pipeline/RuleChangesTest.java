@@ -2,7 +2,6 @@ package dev.millrace.engine.pipeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.checkpoint.internal.scope.PrivateFingerprints;
 import dev.millrace.engine.SettingChanges;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
@@ -16,6 +15,7 @@ import dev.millrace.model.Term;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
 import dev.millrace.source.PrivateFields;
+import dev.millrace.source.PrivateFingerprints;
 import dev.millrace.source.Subset;
 import dev.millrace.source.mongo.options.MongoSourceOptions;
 import dev.millrace.source.mongo.options.Scope;

@@ -17,7 +17,6 @@ import dev.millrace.model.RawValue;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
 import dev.millrace.source.StartFrom;
-import dev.millrace.source.internal.exact.TimedSource;
 import dev.millrace.source.mongo.options.MongoSourceOptions;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
@@ -113,7 +112,7 @@ class ConcurrentLookupTest {
             .toList();
     collections.forEach(it -> it.insertOne(doc("{_id: 1}")));
     try (Source source = r.now()) {
-      TimedSource.timesOf(source).orElseThrow().skipToPresent();
+      source.parts().documentTimes().orElseThrow().skipToPresent();
       collections.forEach(it -> it.updateOne(doc("{}"), doc("{$set: {n: 1}}")));
       collections.forEach(it -> it.updateOne(doc("{}"), doc("{$set: {n: 2}}")));
 

@@ -13,7 +13,6 @@ import dev.millrace.model.CopyState;
 import dev.millrace.source.Source;
 import dev.millrace.source.StartFrom;
 import dev.millrace.source.internal.exact.DocumentTimes;
-import dev.millrace.source.internal.exact.TimedSource;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import java.util.ArrayList;
@@ -64,7 +63,7 @@ class DividedLookupTest {
         new MongoSourceOpener(
                 r.options("mongodb://%s/?directConnection=true".formatted(proxy.address())))
             .open(Optional.empty(), new StartFrom.Now(), CopyState.Edits.NONE);
-    times = TimedSource.timesOf(source).orElseThrow();
+    times = source.parts().documentTimes().orElseThrow();
     times.skipToPresent();
     failQueries(new BsonString("alwaysOn"), "{blockConnection: true, blockTimeMS: 1000}");
     updateAll(1);

@@ -94,15 +94,15 @@ class MongoSourceTest {
     try (Source source = r.now()) {
       collection.insertMany(Stream.generate(BsonDocument::new).limit(12).toList());
       assertThat(take(source, 1)).as("the first reply is limited").hasSize(10);
-      assertThat(PollEnd.of(source)).isEqualTo(PollEnd.UNFINISHED);
+      assertThat(source.parts().lastPollEnd()).isEqualTo(PollEnd.UNFINISHED);
       take(source, 2);
-      assertThat(PollEnd.of(source)).isEqualTo(PollEnd.CAUGHT_UP);
+      assertThat(source.parts().lastPollEnd()).isEqualTo(PollEnd.CAUGHT_UP);
       source.poll(1);
-      assertThat(PollEnd.of(source)).isEqualTo(PollEnd.QUIET);
+      assertThat(source.parts().lastPollEnd()).isEqualTo(PollEnd.QUIET);
 
       collection.insertOne(new BsonDocument("large", new BsonBinary(new byte[2 << 20])));
       take(source, 1);
-      assertThat(PollEnd.of(source)).isEqualTo(PollEnd.UNFINISHED);
+      assertThat(source.parts().lastPollEnd()).isEqualTo(PollEnd.UNFINISHED);
     }
   }
 
@@ -119,7 +119,7 @@ class MongoSourceTest {
         for (var changes = batch.changes(); changes.hasNext(); ) {
           time = changes.next().event().clusterTime();
         }
-      } while (time == ClusterTime.NONE || PollEnd.of(source) == PollEnd.UNFINISHED);
+      } while (time == ClusterTime.NONE || source.parts().lastPollEnd() == PollEnd.UNFINISHED);
       assertThat(batch.frontier()).isGreaterThan(time);
     }
   }

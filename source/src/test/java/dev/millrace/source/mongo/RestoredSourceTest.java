@@ -49,7 +49,7 @@ class RestoredSourceTest {
   private static Checkpoint start(String uri) {
     try (Source it = open(uri, Optional.empty())) {
       return Checkpoint.initial(it.opened(), Term.NONE, it.deployment(), it.scope())
-          .reaching(it.landmark(ClusterTime.NONE).orElseThrow());
+          .reaching(it.parts().restoreCheck().orElseThrow().landmark(ClusterTime.NONE));
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.millrace.source.mongo;
 
+import static dev.millrace.source.SourceTraits.Flag.SKIPS_CHANGES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -265,8 +266,8 @@ class ScanningOpenerTest {
 
     try (Source again = open(process, Optional.of(pending));
         Source later = open(opener(When.AUTO), Optional.of(pending))) {
-      assertThat(again.skipsChanges()).isFalse();
-      assertThat(later.skipsChanges()).isTrue();
+      assertThat(again.traits().has(SKIPS_CHANGES)).isFalse();
+      assertThat(later.traits().has(SKIPS_CHANGES)).isTrue();
     }
   }
 

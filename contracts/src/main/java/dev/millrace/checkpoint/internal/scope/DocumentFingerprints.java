@@ -2,6 +2,7 @@ package dev.millrace.checkpoint.internal.scope;
 
 import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
+import dev.millrace.source.PrivateFingerprints;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;

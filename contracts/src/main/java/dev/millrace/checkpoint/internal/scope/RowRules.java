@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
+import dev.millrace.source.PrivateFingerprints;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.util.ArrayList;

@@ -1,7 +1,6 @@
 package dev.millrace.source.internal.views;
 
 import dev.millrace.model.Namespace;
-import dev.millrace.source.Source;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -27,16 +26,6 @@ public record ViewState(
    * @param lastUpdate empty before the first
    */
   public record Cost(double share, Optional<Duration> lastUpdate) {}
-
-  /** A source that has views. */
-  public interface Known {
-    /** Any thread may call it. It sends no request. */
-    List<ViewState> viewStates();
-  }
-
-  public static List<ViewState> of(Source source) {
-    return source instanceof Known it ? it.viewStates() : List.of();
-  }
 
   public ViewState with(Optional<Cost> measured) {
     return new ViewState(name, method, description, missingIndexes, measured);

@@ -2,7 +2,6 @@ package dev.millrace.source.mongo.options;
 
 import com.mongodb.MongoCommandException;
 import dev.millrace.checkpoint.internal.scope.DocumentFingerprints;
-import dev.millrace.checkpoint.internal.scope.PrivateFingerprints;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
@@ -10,6 +9,7 @@ import dev.millrace.model.RawValue;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
 import dev.millrace.source.PrivateFields;
+import dev.millrace.source.PrivateFingerprints;
 import dev.millrace.source.Secondaries;
 import dev.millrace.source.Subset;
 import dev.millrace.source.mongo.connection.MongoFailures;

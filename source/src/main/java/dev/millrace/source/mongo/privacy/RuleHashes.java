@@ -1,8 +1,8 @@
 package dev.millrace.source.mongo.privacy;
 
-import dev.millrace.checkpoint.internal.scope.PrivateFingerprints;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.PrivateFields;
+import dev.millrace.source.PrivateFingerprints;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;

@@ -1,15 +1,18 @@
 package dev.millrace.source.mongo.scan;
 
-import dev.millrace.checkpoint.internal.scope.PrivateFingerprints;
+import static dev.millrace.source.SourceTraits.Flag.SKIPS_CHANGES;
+
 import dev.millrace.model.Batch;
 import dev.millrace.model.Change;
 import dev.millrace.model.Position;
+import dev.millrace.source.PrivateFingerprints;
 import dev.millrace.source.Source;
+import dev.millrace.source.SourceTraits;
 import dev.millrace.source.mongo.connection.MongoFailures;
+import dev.millrace.source.parts.SourceParts;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Iterator;
-import java.util.Optional;
 import org.bson.BsonTimestamp;
 
 /**
@@ -18,14 +21,12 @@ import org.bson.BsonTimestamp;
  * must advance because the engine delivers the rows of a snapshot only when the stream has reached
  * the time at which they were read.
  */
-public final class EmptyStream implements Source, PrivateFingerprints.Known {
+public final class EmptyStream implements Source {
   private final ScanClock clock;
   private final Position opened;
   private final String deployment;
   private final String scope;
-  private final PrivateFingerprints privateFields;
-  private final Duration scanEvery;
-  private final boolean skipsChanges;
+  private final SourceTraits traits;
   private long lastTick;
   private volatile boolean closed;
 
@@ -75,10 +76,13 @@ public final class EmptyStream implements Source, PrivateFingerprints.Known {
     this.lastTick = clock.tick();
     this.opened = Position.ofScan(lastTick);
     this.deployment = deployment;
-    this.privateFields = privateFields;
+
     this.scope = scope;
-    this.scanEvery = scanEvery;
-    this.skipsChanges = skipsChanges;
+    this.traits =
+        SourceTraits.USUAL
+            .withPrivateFields(privateFields)
+            .withScans(scanEvery)
+            .withIf(skipsChanges, SKIPS_CHANGES);
   }
 
   /** The position at which this stream began. */
@@ -98,18 +102,13 @@ public final class EmptyStream implements Source, PrivateFingerprints.Known {
   }
 
   @Override
-  public PrivateFingerprints privateFingerprints() {
-    return privateFields;
+  public SourceTraits traits() {
+    return traits;
   }
 
   @Override
-  public Optional<Duration> scanEvery() {
-    return Optional.of(scanEvery);
-  }
-
-  @Override
-  public boolean skipsChanges() {
-    return skipsChanges;
+  public SourceParts parts() {
+    return SourceParts.NONE;
   }
 
   @Override

@@ -4,7 +4,6 @@ import com.mongodb.MongoException;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoDatabase;
-import dev.millrace.checkpoint.internal.scope.PrivateFingerprints;
 import dev.millrace.model.Batch;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Failure;
@@ -12,8 +11,9 @@ import dev.millrace.model.Landmark;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Position;
 import dev.millrace.source.FullDocument;
+import dev.millrace.source.Source;
+import dev.millrace.source.SourceTraits;
 import dev.millrace.source.internal.exact.DocumentTimes;
-import dev.millrace.source.internal.exact.TimedSource;
 import dev.millrace.source.internal.rounds.PollEnd;
 import dev.millrace.source.mongo.connection.ConcurrentRequests;
 import dev.millrace.source.mongo.connection.ConnectionStrings;
@@ -32,6 +32,8 @@ import dev.millrace.source.mongo.protocol.QueryExpression;
 import dev.millrace.source.mongo.protocol.RawReply;
 import dev.millrace.source.mongo.protocol.StreamCommands;
 import dev.millrace.source.mongo.protocol.StreamCommands.From;
+import dev.millrace.source.parts.MemoryLimits;
+import dev.millrace.source.parts.SourceParts;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.DoubleSupplier;
@@ -43,8 +45,7 @@ import org.jspecify.annotations.Nullable;
  * ResumingCursor} does the reading. On a sharded cluster, this class holds batches back until their
  * transactions are complete.
  */
-public final class MongoSource
-    implements TimedSource, PollEnd.Reporting, PrivateFingerprints.Known {
+public final class MongoSource implements Source, MemoryLimits {
 
   private static final Duration REPORTS_SILENCE_AFTER = Duration.ofSeconds(20);
 
@@ -230,30 +231,14 @@ public final class MongoSource
     return opened;
   }
 
-  /**
-   * Finds the newest write from before the stream was opened. If a later start cannot find that
-   * write, the source was restored from a backup. Writes before {@code floor} are not needed.
-   */
-  @Override
-  public Optional<Landmark> landmark(long floor) {
+  private Landmark landmark(long floor) {
     long until =
         ClusterTime.later(facts.now().getValue(), ClusterTime.before(opened.clusterTime()));
     try {
-      return Optional.of(landmarks.newest(floor, until, options.scope().database()));
+      return landmarks.newest(floor, until, options.scope().database());
     } catch (MongoException e) {
       throw MongoFailures.of(e, "looking for the newest change");
     }
-  }
-
-  @Override
-  public Optional<DocumentTimes> documentTimes() {
-    return documentTimes;
-  }
-
-  /** How far the position can lag the source's time even though all changes were read. */
-  @Override
-  public Duration idleDelay() {
-    return facts.isSharded() ? TimedSource.super.idleDelay() : Duration.ZERO;
   }
 
   @Override
@@ -268,8 +253,20 @@ public final class MongoSource
   }
 
   @Override
-  public PrivateFingerprints privateFingerprints() {
-    return options.privateFingerprints();
+  public SourceTraits traits() {
+    SourceTraits traits = SourceTraits.USUAL.withPrivateFields(options.privateFingerprints());
+    return facts.isSharded() ? traits : traits.withIdleDelay(Duration.ZERO);
+  }
+
+  @Override
+  public SourceParts parts() {
+    SourceParts parts =
+        SourceParts.NONE
+            .withRestoreCheck(this::landmark)
+            .withMemoryLimits(this)
+            .withPollReport(this::lastPollEnd)
+            .withSilenceReport(this::silence);
+    return documentTimes.map(parts::withDocumentTimes).orElse(parts);
   }
 
   /** Limits buffers to the supplied fraction of their full size, which is 1 if memory suffices. */
@@ -292,8 +289,7 @@ public final class MongoSource
         : nextAfterTransactionsEnd(transactions, waitMillis);
   }
 
-  @Override
-  public PollEnd lastPollEnd() {
+  private PollEnd lastPollEnd() {
     boolean releasesBatch = transactions != null && transactions.isReady();
     return releasesBatch ? PollEnd.UNFINISHED : cursor.lastPollEnd();
   }
@@ -330,8 +326,7 @@ public final class MongoSource
   }
 
   /** Returns an error to display if a running request has waited unusually long for MongoDB. */
-  @Override
-  public Optional<Failure> silence() {
+  private Optional<Failure> silence() {
     Duration waited = times.longestWait();
     return waited.compareTo(REPORTS_SILENCE_AFTER) < 0
         ? Optional.empty()

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.model.Namespace;
 import dev.millrace.source.PrivateFields;
+import dev.millrace.source.PrivateFingerprints;
 import dev.millrace.source.mongo.privacy.RuleHashes;
 import java.util.Random;
 import java.util.function.Supplier;

@@ -1,12 +1,10 @@
-package dev.millrace.checkpoint.internal.scope;
+package dev.millrace.source;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.model.LastingSetting;
 import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
-import dev.millrace.source.PrivateFields;
-import dev.millrace.source.Source;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.util.ArrayList;
@@ -21,8 +19,8 @@ import java.util.TreeMap;
  * private fields, and its text must stay as released versions wrote it. So the checkpoint records
  * these details among its settings.
  *
- * @param ofAll the part of each {@link DocumentFingerprints document fingerprint} that these
- *     details explain; empty if there are no private fields or no details
+ * @param ofAll the part of each document fingerprint that these details explain; empty if there are
+ *     no private fields or no details
  * @param byPattern the sum of the rules' hashes, by {@code database.collection}. All patterns that
  *     match apply. A collection's sum stays the same if a rule moves to another of its patterns.
  * @param paths the paths of the private fields, by the same patterns. Checkpoints do not record
@@ -34,15 +32,6 @@ public record PrivateFingerprints(
 
   private static final String KEY = "source.private";
   private static final String PREFIX = KEY + ".";
-
-  /** A source that hides private fields. */
-  public interface Known {
-    PrivateFingerprints privateFingerprints();
-  }
-
-  public static PrivateFingerprints of(Source source) {
-    return source instanceof Known it ? it.privateFingerprints() : NONE;
-  }
 
   /** Reads what {@link #toSettings} wrote. */
   public static PrivateFingerprints in(Map<String, String> settings) {
