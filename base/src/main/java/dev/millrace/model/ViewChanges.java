@@ -16,4 +16,7 @@ import org.jspecify.annotations.Nullable;
  *     the events affect
  */
 public record ViewChanges(
-    @Nullable Landmark lastEvent, List<Change.Renewed> rows, Set<Namespace> outdated) {}
+    @Nullable Landmark lastEvent,
+    List<Change.Renewed> rows,
+    Set<Namespace> outdated,
+    ViewProgress progress) {}

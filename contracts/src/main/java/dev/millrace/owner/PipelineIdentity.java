@@ -15,6 +15,7 @@ import dev.millrace.model.Operation;
 import dev.millrace.model.Position;
 import dev.millrace.model.internal.DeploymentId;
 import dev.millrace.model.internal.DeploymentId.Sameness;
+import dev.millrace.source.Origin;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
@@ -50,7 +51,7 @@ public final class PipelineIdentity {
   public PipelineIdentity(SourceOpener opener, Set<Operation> operations, boolean overwrites) {
     this.operations = operations;
     this.opener = opener;
-    this.origin = Origin.of(opener, CopyState.Edits.NONE);
+    this.origin = opener.origin(CopyState.Edits.NONE);
     this.overwrites = overwrites;
   }
 

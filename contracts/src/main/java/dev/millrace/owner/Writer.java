@@ -3,6 +3,7 @@ package dev.millrace.owner;
 import dev.millrace.checkpoint.internal.scope.RowRules;
 import dev.millrace.checkpoint.internal.scope.StoredScope;
 import dev.millrace.model.internal.DeploymentId;
+import dev.millrace.source.Origin;
 import dev.millrace.source.PrivateFingerprints;
 import dev.millrace.source.Source;
 import org.bson.BsonBoolean;

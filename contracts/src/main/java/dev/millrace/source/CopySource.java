@@ -38,6 +38,11 @@ public interface CopySource extends AutoCloseable {
     return false;
   }
 
+  /** How two right results of this view can differ. */
+  default Leeway leeway(Namespace view) {
+    return Leeway.NONE;
+  }
+
   /**
    * Lists the followed collections.
    *

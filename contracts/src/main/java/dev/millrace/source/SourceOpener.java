@@ -38,4 +38,11 @@ public interface SourceOpener {
    * @param edits the collections that operators have added or removed
    */
   CopySource copying(CopyState.Edits edits);
+
+  /**
+   * Describes the source without a connection.
+   *
+   * @param edits the collections that operators have added or removed
+   */
+  Origin origin(CopyState.Edits edits);
 }

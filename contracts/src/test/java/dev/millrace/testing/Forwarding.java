@@ -5,12 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.checkpoint.AuditStore;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.internal.AdoptingStore;
-import dev.millrace.model.Batch;
-import dev.millrace.owner.Origin;
-import dev.millrace.source.CopySource;
-import dev.millrace.source.SourceOpener;
-import dev.millrace.source.internal.views.Leeway;
-import dev.millrace.source.internal.views.ViewProgress;
 import java.lang.reflect.Array;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -42,11 +36,7 @@ import java.util.stream.Stream;
 public final class Forwarding<T> {
   /** The side interfaces of each type that has any. */
   public static final Map<Class<?>, List<Class<?>>> SIDES =
-      Map.of(
-          SourceOpener.class, List.of(Origin.Known.class),
-          CopySource.class, List.of(Leeway.InSource.class),
-          Batch.class, List.of(ViewProgress.InBatch.class),
-          CheckpointStore.class, List.of(AuditStore.class, AdoptingStore.class));
+      Map.of(CheckpointStore.class, List.of(AuditStore.class, AdoptingStore.class));
 
   private final Class<T> type;
   private final Function<T, ? extends T> wrap;

@@ -5,9 +5,9 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
-import dev.millrace.owner.Origin;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.OplogState;
+import dev.millrace.source.Origin;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.SourceTraits;
@@ -23,7 +23,7 @@ import java.util.UUID;
 import org.bson.BsonValue;
 
 /** Opens sources with {@link Hooks} in them. */
-record HookedOpener(Hooks hooks, SourceOpener inner) implements SourceOpener, Origin.Known {
+record HookedOpener(Hooks hooks, SourceOpener inner) implements SourceOpener {
   @Override
   public Source open(Optional<Checkpoint> checkpoint, StartFrom first, CopyState.Edits edits) {
     hooks.aliveOrThrow();
@@ -178,6 +178,6 @@ record HookedOpener(Hooks hooks, SourceOpener inner) implements SourceOpener, Or
 
   @Override
   public Origin origin(CopyState.Edits edits) {
-    return Origin.of(inner, edits);
+    return inner.origin(edits);
   }
 }

@@ -6,6 +6,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.source.CopyPlan;
 import dev.millrace.source.CopySource;
+import dev.millrace.source.Origin;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
@@ -286,6 +287,11 @@ final class World {
       @Override
       public CopySource copying(CopyState.Edits edits) {
         return new SimCopySource(World.this, scope(edits), instance);
+      }
+
+      @Override
+      public Origin origin(CopyState.Edits edits) {
+        return Origin.UNKNOWN;
       }
     };
   }

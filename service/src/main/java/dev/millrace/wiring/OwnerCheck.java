@@ -13,7 +13,6 @@ import dev.millrace.owner.FilledTable;
 import dev.millrace.owner.FilledTables;
 import dev.millrace.owner.FirstClaim;
 import dev.millrace.owner.OccupiedTables;
-import dev.millrace.owner.Origin;
 import dev.millrace.owner.OwnSource;
 import dev.millrace.owner.OwnedTables;
 import dev.millrace.owner.OwnerMessages;
@@ -23,6 +22,7 @@ import dev.millrace.owner.PipelineIdentity;
 import dev.millrace.owner.Succession;
 import dev.millrace.owner.Writer;
 import dev.millrace.sink.Sink;
+import dev.millrace.source.Origin;
 import dev.millrace.source.PrivateFields;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
@@ -299,7 +299,7 @@ public record OwnerCheck(Wiring wiring, PipelineConfig pipeline) {
   private Succession succession(
       OwnerStore store, Owners owners, CopyState progress, Map<Namespace, UUID> listed) {
     SourceOpener opener = wiring.changes(pipeline);
-    Origin origin = Origin.of(opener, progress.edits());
+    Origin origin = opener.origin(progress.edits());
     try (Source source = opener.open(Optional.empty(), new StartFrom.Now(), progress.edits())) {
       Writer self = Writer.starting(store, source, origin, pipeline.keepsRows(), "");
       return new Succession(

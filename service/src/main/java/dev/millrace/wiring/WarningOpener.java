@@ -5,8 +5,8 @@ import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Finding;
-import dev.millrace.owner.Origin;
 import dev.millrace.source.CopySource;
+import dev.millrace.source.Origin;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Logs the findings of a check once, when a pipeline has opened its source for the first time. */
-final class WarningOpener implements SourceOpener, Origin.Known {
+final class WarningOpener implements SourceOpener {
   private static final Logger LOG = LoggerFactory.getLogger(WarningOpener.class);
 
   private final SourceOpener opener;
@@ -86,6 +86,6 @@ final class WarningOpener implements SourceOpener, Origin.Known {
 
   @Override
   public Origin origin(CopyState.Edits edits) {
-    return Origin.of(opener, edits);
+    return opener.origin(edits);
   }
 }

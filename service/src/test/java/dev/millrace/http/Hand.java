@@ -19,6 +19,7 @@ import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.source.CopyPlan;
 import dev.millrace.source.CopySource;
+import dev.millrace.source.Origin;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.SourceTraits;
@@ -83,6 +84,11 @@ final class Hand {
     @Override
     public CopySource copying(CopyState.Edits edits) {
       throw new UnsupportedOperationException("nothing is copied here");
+    }
+
+    @Override
+    public Origin origin(CopyState.Edits edits) {
+      return Origin.UNKNOWN;
     }
   }
 

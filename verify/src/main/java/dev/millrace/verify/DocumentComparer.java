@@ -5,7 +5,7 @@ import dev.millrace.json.MalformedBsonException;
 import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
-import dev.millrace.source.internal.views.Leeway;
+import dev.millrace.source.Leeway;
 import dev.millrace.table.MissingPart;
 import dev.millrace.table.TableView;
 import java.util.Arrays;

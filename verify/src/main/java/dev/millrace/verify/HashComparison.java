@@ -2,7 +2,7 @@ package dev.millrace.verify;
 
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Namespace;
-import dev.millrace.source.internal.views.Leeway;
+import dev.millrace.source.Leeway;
 import dev.millrace.table.MissingPart;
 import dev.millrace.table.RowVersion;
 import dev.millrace.table.TableView;

@@ -9,7 +9,7 @@ import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Outcome;
 import dev.millrace.source.CopySource.Row;
 import dev.millrace.source.CopySource.Wanted;
-import dev.millrace.source.internal.views.Leeway;
+import dev.millrace.source.Leeway;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -27,7 +27,7 @@ final class Lookup {
   }
 
   Leeway leeway(Namespace namespace) {
-    return Leeway.of(source, namespace);
+    return source.leeway(namespace);
   }
 
   /**

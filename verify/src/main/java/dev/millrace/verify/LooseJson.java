@@ -1,6 +1,6 @@
 package dev.millrace.verify;
 
-import dev.millrace.source.internal.views.Leeway;
+import dev.millrace.source.Leeway;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

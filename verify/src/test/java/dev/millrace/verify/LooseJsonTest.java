@@ -2,7 +2,7 @@ package dev.millrace.verify;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.source.internal.views.Leeway;
+import dev.millrace.source.Leeway;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -5,19 +5,13 @@ import dev.millrace.model.Change;
 import dev.millrace.model.Position;
 import dev.millrace.model.RawValue;
 import dev.millrace.model.ViewChanges;
-import dev.millrace.source.internal.views.ViewProgress;
 import java.util.Collections;
 import java.util.Iterator;
 import org.bson.BsonTimestamp;
 
 /** A batch of a {@link ViewSource}. It has rows in place of events. */
-record ViewBatch(
-    ViewChanges ofViews,
-    ViewProgress viewProgress,
-    Position through,
-    long frontier,
-    BsonTimestamp sourceTime)
-    implements Batch, ViewProgress.InBatch {
+record ViewBatch(ViewChanges ofViews, Position through, long frontier, BsonTimestamp sourceTime)
+    implements Batch {
   private static final int OVERHEAD_BYTES = 128;
 
   @Override

@@ -9,8 +9,8 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
-import dev.millrace.owner.Origin;
 import dev.millrace.source.CopySource;
+import dev.millrace.source.Origin;
 import dev.millrace.source.Scanning;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
@@ -58,7 +58,7 @@ import org.jspecify.annotations.Nullable;
  * Opens the source of a pipeline that follows views. Each start reads their definitions, and its
  * stream and its snapshots use the same ones.
  */
-public final class ViewOpener implements SourceOpener, Origin.Known {
+public final class ViewOpener implements SourceOpener {
   private final MongoSourceOptions options;
   private final Views configured;
   private final boolean compares;

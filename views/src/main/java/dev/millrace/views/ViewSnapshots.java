@@ -12,8 +12,8 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.source.CollectionEnd;
 import dev.millrace.source.CopySource;
+import dev.millrace.source.Leeway;
 import dev.millrace.source.OplogState;
-import dev.millrace.source.internal.views.Leeway;
 import dev.millrace.source.internal.views.NumberedId;
 import dev.millrace.source.mongo.connection.MongoClients;
 import dev.millrace.source.mongo.connection.MongoFailures;
@@ -54,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A {@code Chunk} that is {@code exact} must be read exactly as of its cluster time; if that is
  * impossible, the outcome is {@code NotAtThatTime}.
  */
-public final class ViewSnapshots implements CopySource, Leeway.InSource {
+public final class ViewSnapshots implements CopySource {
   /** A read sends no further query once its rows have this many bytes. */
   private static final long ENOUGH_BYTES = 4 << 20;
 

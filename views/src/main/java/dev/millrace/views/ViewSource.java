@@ -13,10 +13,10 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.Landmark;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.ViewChanges;
+import dev.millrace.model.ViewProgress;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceTraits;
 import dev.millrace.source.internal.rounds.PollEnd;
-import dev.millrace.source.internal.views.ViewProgress;
 import dev.millrace.source.internal.views.ViewState;
 import dev.millrace.source.mongo.connection.MongoClients;
 import dev.millrace.source.mongo.connection.MongoFailures;
@@ -289,9 +289,9 @@ public final class ViewSource extends ViewStream {
         new ViewChanges(
             lastEvent,
             ended == null ? List.of() : rows(ended),
-            needing(ViewWork.Snapshot.NEW, ended)),
-        new ViewProgress(
-            position.frontier(), needing(ViewWork.Snapshot.OF_THIS_START, ended), ownTimes()),
+            needing(ViewWork.Snapshot.NEW, ended),
+            new ViewProgress(
+                position.frontier(), needing(ViewWork.Snapshot.OF_THIS_START, ended), ownTimes())),
         position.before(openSince),
         KeyChanges.earlier(position.frontier(), openSince),
         sourceTime);

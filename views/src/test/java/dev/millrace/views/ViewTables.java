@@ -29,7 +29,6 @@ import dev.millrace.source.Source;
 import dev.millrace.source.StartFrom;
 import dev.millrace.source.Subset;
 import dev.millrace.source.Views;
-import dev.millrace.source.internal.views.ViewProgress;
 import dev.millrace.source.internal.views.ViewState;
 import dev.millrace.source.mongo.MongoSourceOpener;
 import dev.millrace.source.mongo.connection.RequestTimes;
@@ -283,7 +282,7 @@ final class ViewTables implements AutoCloseable {
 
   private void applyBatch() {
     Batch batch = source.poll(1);
-    streamFrontier = ViewProgress.of(batch).frontier();
+    streamFrontier = batch.ofViews().progress().frontier();
     ViewChanges changes = batch.ofViews();
     if (changes != null) {
       for (Change.Renewed row : changes.rows()) {
@@ -298,7 +297,7 @@ final class ViewTables implements AutoCloseable {
         outdated.add(view.collection());
         pending.add(view);
       }
-      ViewProgress.of(batch).unknown().stream()
+      batch.ofViews().progress().unknown().stream()
           .filter(it -> !readSinceStart.contains(it))
           .forEach(pending::add);
     }

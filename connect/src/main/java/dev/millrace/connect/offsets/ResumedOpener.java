@@ -8,6 +8,7 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.Event;
 import dev.millrace.model.Position;
 import dev.millrace.source.CopySource;
+import dev.millrace.source.Origin;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
@@ -78,6 +79,11 @@ public final class ResumedOpener implements SourceOpener {
   @Override
   public CopySource copying(CopyState.Edits edits) {
     return mongo.copying(edits);
+  }
+
+  @Override
+  public Origin origin(CopyState.Edits edits) {
+    return mongo.origin(edits);
   }
 
   static final class Resumed extends ForwardingSource {

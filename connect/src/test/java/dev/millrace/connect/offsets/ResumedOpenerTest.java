@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.model.Batch;
 import dev.millrace.source.Source;
-import dev.millrace.source.internal.views.ViewProgress;
 import dev.millrace.testing.Forwarding;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,7 +41,6 @@ class ResumedOpenerTest {
   void aBatchForwardsAllThatIsAboutEvents() {
     Forwarding.of(Batch.class, it -> resumed(Forwarding.stub(Source.class)).new Remaining(it))
         .declines("ofViews", "the connector follows no views")
-        .declines(ViewProgress.InBatch.class, "the connector follows no views")
         .check();
   }
 }

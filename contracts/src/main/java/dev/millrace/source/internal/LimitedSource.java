@@ -5,9 +5,9 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.CollectionEnd;
 import dev.millrace.source.CopySource;
+import dev.millrace.source.Leeway;
 import dev.millrace.source.OplogState;
 import dev.millrace.source.internal.ScanBudget.Granted;
-import dev.millrace.source.internal.views.Leeway;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +21,7 @@ import java.util.function.LongSupplier;
 import org.bson.BsonValue;
 
 /** Makes the reads of a source small, and delays them, as a {@link ScanBudget} requires. */
-final class LimitedSource implements CopySource, Leeway.InSource {
+final class LimitedSource implements CopySource {
   /** A waiting read notices a new limit or {@link #close} within this time. */
   private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -63,7 +63,7 @@ final class LimitedSource implements CopySource, Leeway.InSource {
 
   @Override
   public Leeway leeway(Namespace namespace) {
-    return Leeway.of(source, namespace);
+    return source.leeway(namespace);
   }
 
   @Override

@@ -2,8 +2,8 @@ package dev.millrace.source.internal;
 
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
-import dev.millrace.owner.Origin;
 import dev.millrace.source.CopySource;
+import dev.millrace.source.Origin;
 import dev.millrace.source.ScanLimit;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
@@ -67,7 +67,7 @@ public final class ScanLimiter {
   }
 
   private record Opener(SourceOpener opener, UnaryOperator<CopySource> limited)
-      implements SourceOpener, Origin.Known {
+      implements SourceOpener {
     @Override
     public Source open(Optional<Checkpoint> checkpoint, StartFrom first, CopyState.Edits edits) {
       return opener.open(checkpoint, first, edits);
@@ -85,7 +85,7 @@ public final class ScanLimiter {
 
     @Override
     public Origin origin(CopyState.Edits edits) {
-      return Origin.of(opener, edits);
+      return opener.origin(edits);
     }
   }
 }

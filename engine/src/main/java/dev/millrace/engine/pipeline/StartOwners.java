@@ -11,7 +11,6 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
 import dev.millrace.owner.Namesakes;
 import dev.millrace.owner.OccupiedTables;
-import dev.millrace.owner.Origin;
 import dev.millrace.owner.OwnSource;
 import dev.millrace.owner.OwnerStore;
 import dev.millrace.owner.Owners;
@@ -24,6 +23,7 @@ import dev.millrace.sink.parts.Seizing;
 import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.source.CopyPlan.Overwrite;
 import dev.millrace.source.CopySource;
+import dev.millrace.source.Origin;
 import dev.millrace.source.Source;
 import dev.millrace.source.StartFrom;
 import java.util.HashMap;
@@ -135,7 +135,7 @@ final class StartOwners {
     }
     try (Source source =
         plan.source().open(Optional.empty(), new StartFrom.Now(), CopyState.Edits.NONE)) {
-      String hosts = Origin.of(plan.source(), CopyState.Edits.NONE).hosts();
+      String hosts = plan.source().origin(CopyState.Edits.NONE).hosts();
       Namesakes.refuse(store, Owners.read(store), source.deployment(), hosts);
     }
   }
@@ -156,7 +156,7 @@ final class StartOwners {
   private Ownership register(OwnerStore store, OpenedSource source) {
     CopyState.Edits edits = source.progress().edits();
     Optional<Checkpoint> stored = source.history().stored();
-    Origin origin = Origin.of(plan.source(), edits);
+    Origin origin = plan.source().origin(edits);
     Writer self =
         Writer.starting(store, source.stream(), origin, keepsRows(), leadershipTerm.run().id());
     Ownership ownership =

@@ -5,11 +5,10 @@ import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Recovery;
+import dev.millrace.model.ViewProgress;
 import dev.millrace.source.CopySource;
-import dev.millrace.source.internal.views.ViewProgress;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Requests new snapshots of outdated MongoDB views. A view has no change events, so the source
@@ -66,19 +65,17 @@ final class OutdatedViews {
    * complete. Call it after the batch's rows were emitted, and before the resume position advances
    * past the batch.
    */
-  void afterRows(Set<Namespace> outdated, @Nullable ViewProgress views) {
-    if (views != null) {
-      watermarks.advanceFrontier(views.frontier());
+  void afterRows(Set<Namespace> outdated, ViewProgress views) {
+    watermarks.advanceFrontier(views.frontier());
 
-      // For these views, the source does not know which rows were delivered earlier. Each needs a
-      // snapshot that begins later than the snapshot that the view had when the pipeline started.
-      // since() returns the start time of that old snapshot.
-      views.unknown().forEach(name -> requireSnapshot(name, progressAtStart.since(name) + 1));
-    }
+    // For these views, the source does not know which rows were delivered earlier. Each needs a
+    // snapshot that begins later than the snapshot that the view had when the pipeline started.
+    // since() returns the start time of that old snapshot.
+    views.unknown().forEach(name -> requireSnapshot(name, progressAtStart.since(name) + 1));
     long now = ClusterTime.later(watermarks.emitted(), ClusterTime.before(watermarks.frontier()));
     outdated.forEach(
         name -> requireSnapshot(name, ClusterTime.later(now, progressAtStart.since(name) + 1)));
-    recordCompleteTimes(views == null ? Map.of() : views.completeUpTo());
+    recordCompleteTimes(views.completeUpTo());
   }
 
   /**

@@ -10,7 +10,6 @@ import dev.millrace.model.Position;
 import dev.millrace.model.ViewChanges;
 import dev.millrace.sink.internal.KeptRows;
 import dev.millrace.source.internal.exact.DocumentTimes;
-import dev.millrace.source.internal.views.ViewProgress;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.Objects;
@@ -381,7 +380,7 @@ public final class Sequencer {
   private void advancePastReply(Batch batch) {
     ViewChanges changes = batch.ofViews();
     if (changes != null) {
-      snapshotter.afterViewRows(changes, ViewProgress.of(batch));
+      snapshotter.afterViewRows(changes);
     }
     Position through = batch.through();
     if (through == null) {

@@ -18,7 +18,6 @@ import dev.millrace.model.RawValue;
 import dev.millrace.model.ViewChanges;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Outcome;
-import dev.millrace.source.internal.views.ViewProgress;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -417,9 +416,9 @@ final class Snapshotter {
   }
 
   /** Called after the rows of a batch of views were emitted. */
-  void afterViewRows(ViewChanges changes, @Nullable ViewProgress reached) {
+  void afterViewRows(ViewChanges changes) {
     if (views != null) {
-      views.afterRows(changes.outdated(), reached);
+      views.afterRows(changes.outdated(), changes.progress());
     }
   }
 }

@@ -32,6 +32,7 @@ import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.source.CopyPlan;
 import dev.millrace.source.CopyPlan.Overwrite;
 import dev.millrace.source.CopySource;
+import dev.millrace.source.Origin;
 import dev.millrace.source.PrivateFingerprints;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
@@ -247,7 +248,10 @@ class PipelineStartTest {
             Map.of(ORDERS, new CopySource.Entry.Copyable(ORDERS_UUID, true, 1, 1)), 1);
     CopySource reader =
         stub("reader", Map.of("now", 1L, "follows", true, "list", listing), CopySource.class);
-    return stub("source", Map.of("open", stream, "copying", reader), SourceOpener.class);
+    return stub(
+        "source",
+        Map.of("open", stream, "copying", reader, "origin", Origin.UNKNOWN),
+        SourceOpener.class);
   }
 
   /** No real sink has all three kinds of ownership. */

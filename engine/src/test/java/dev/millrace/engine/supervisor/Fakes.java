@@ -26,6 +26,7 @@ import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.source.CopyPlan;
 import dev.millrace.source.CopySource;
+import dev.millrace.source.Origin;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.SourceTraits;
@@ -194,6 +195,11 @@ public final class Fakes {
     @Override
     public CopySource copying(CopyState.Edits edits) {
       throw new UnsupportedOperationException("this one has only a stream");
+    }
+
+    @Override
+    public Origin origin(CopyState.Edits edits) {
+      return Origin.UNKNOWN;
     }
 
     private static int next(Position position) {

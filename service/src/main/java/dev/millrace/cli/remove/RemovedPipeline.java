@@ -10,7 +10,6 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.owner.Namesakes;
-import dev.millrace.owner.Origin;
 import dev.millrace.owner.Writer;
 import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.source.Source;
@@ -110,7 +109,7 @@ record RemovedPipeline(
 
   private boolean mayBeReadBy(Writer writer, PipelineConfig reader, Inventory inventory) {
     SourceOpener source = new Wiring(config).source(reader);
-    String hosts = Origin.of(source, CopyState.Edits.NONE).hosts();
+    String hosts = source.origin(CopyState.Edits.NONE).hosts();
     boolean hasSameHosts = writer.hosts().isEmpty() || writer.hosts().equals(hosts);
     // Without the first case, the records of a server that was replaced could never be deleted.
     return (hasSameHosts && inventory.tables().isEmpty())

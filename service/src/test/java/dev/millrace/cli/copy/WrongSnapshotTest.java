@@ -20,6 +20,7 @@ import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Entry;
 import dev.millrace.source.CopySource.Listing;
 import dev.millrace.source.CopySource.Outcome;
+import dev.millrace.source.Origin;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
@@ -91,6 +92,11 @@ class WrongSnapshotTest extends CopyFixture {
                     throw e.getTargetException();
                   }
                 });
+      }
+
+      @Override
+      public Origin origin(CopyState.Edits edits) {
+        return real.origin(edits);
       }
     };
   }

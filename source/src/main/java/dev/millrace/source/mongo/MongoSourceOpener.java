@@ -14,6 +14,7 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Position;
 import dev.millrace.source.CopySource;
+import dev.millrace.source.Origin;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
@@ -182,6 +183,11 @@ public final class MongoSourceOpener implements SourceOpener {
   @Override
   public CopySource copying(CopyState.Edits edits) {
     return translatingErrors(() -> new MongoSnapshotSource(options.edited(edits), snapshotTimes));
+  }
+
+  @Override
+  public Origin origin(CopyState.Edits edits) {
+    return Origin.UNKNOWN;
   }
 
   /** Opens a reader of any collections, whatever the scope is. */

@@ -10,8 +10,8 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
-import dev.millrace.owner.Origin;
 import dev.millrace.source.CopySource;
+import dev.millrace.source.Origin;
 import dev.millrace.source.Scanning;
 import dev.millrace.source.Scanning.When;
 import dev.millrace.source.Source;
@@ -60,7 +60,7 @@ import org.slf4j.LoggerFactory;
  * edits} parameters hold the collections that an operator has added to or removed from the
  * configured ones.
  */
-public final class ScanningOpener implements SourceOpener, Origin.Known {
+public final class ScanningOpener implements SourceOpener {
   private static final Logger LOG = LoggerFactory.getLogger(ScanningOpener.class);
 
   /** The codes of the errors that mean that the server has no usable change stream. */

@@ -1,6 +1,6 @@
 package dev.millrace.views.plan;
 
-import dev.millrace.source.internal.views.Leeway;
+import dev.millrace.source.Leeway;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -2,8 +2,8 @@ package dev.millrace.views.plan;
 
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
+import dev.millrace.source.Leeway;
 import dev.millrace.source.Views;
-import dev.millrace.source.internal.views.Leeway;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.millrace.views.plan;
 
 import dev.millrace.model.Namespace;
+import dev.millrace.source.Leeway;
 import dev.millrace.source.Views;
-import dev.millrace.source.internal.views.Leeway;
 import dev.millrace.views.plan.ViewReader.Step;
 import java.util.ArrayList;
 import java.util.List;

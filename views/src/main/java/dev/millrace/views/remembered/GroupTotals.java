@@ -2,7 +2,7 @@ package dev.millrace.views.remembered;
 
 import dev.millrace.model.ExactBson;
 import dev.millrace.model.RawValue;
-import dev.millrace.source.internal.views.Leeway;
+import dev.millrace.source.Leeway;
 import dev.millrace.views.plan.Bson;
 import dev.millrace.views.plan.DividedStages;
 import dev.millrace.views.plan.GroupKey;

@@ -3,7 +3,7 @@ package dev.millrace.views.remembered;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.ExactBson;
 import dev.millrace.model.RawValue;
-import dev.millrace.source.internal.views.Leeway;
+import dev.millrace.source.Leeway;
 import dev.millrace.views.plan.Bson;
 import java.math.BigDecimal;
 import java.util.Arrays;

@@ -3,7 +3,7 @@ package dev.millrace.views.remembered;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.model.RawValue;
-import dev.millrace.source.internal.views.Leeway;
+import dev.millrace.source.Leeway;
 import org.bson.BsonDocument;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

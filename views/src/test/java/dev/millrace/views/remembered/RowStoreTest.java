@@ -6,7 +6,7 @@ import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.source.CopySource.Row;
-import dev.millrace.source.internal.views.Leeway;
+import dev.millrace.source.Leeway;
 import dev.millrace.source.mongo.protocol.ReplyRows;
 import dev.millrace.testing.SystemTest;
 import dev.millrace.views.plan.Bson;

@@ -1,7 +1,6 @@
 package dev.millrace.source.mongo.stream;
 
 import dev.millrace.model.Batch;
-import dev.millrace.source.internal.views.ViewProgress;
 import dev.millrace.testing.Forwarding;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -12,7 +11,6 @@ class BatchWithEndsTest {
     Forwarding.of(Batch.class, it -> new ShardTransactions.WithEnds(it, Map.of(), 0))
         .declines("transactionEnd", "it knows the ends across shards")
         .declines("ofViews", "it wraps only batches of events")
-        .declines(ViewProgress.InBatch.class, "it wraps only batches of events")
         .check();
   }
 }

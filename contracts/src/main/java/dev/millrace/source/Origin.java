@@ -1,9 +1,6 @@
-package dev.millrace.owner;
+package dev.millrace.source;
 
-import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
-import dev.millrace.source.SourceOpener;
-import dev.millrace.source.Subset;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -17,14 +14,6 @@ import java.util.function.Supplier;
  */
 public record Origin(
     String hosts, Predicate<Namespace> follows, Subset subset, Supplier<String> userId) {
-  /** A source that can describe itself without a connection. */
-  public interface Known {
-    Origin origin(CopyState.Edits edits);
-  }
-
-  public static Origin of(SourceOpener source, CopyState.Edits edits) {
-    return source instanceof Known it
-        ? it.origin(edits)
-        : new Origin("", any -> true, Subset.ALL, () -> "");
-  }
+  /** Of a source that does not describe itself, such as that of the library. */
+  public static final Origin UNKNOWN = new Origin("", _ -> true, Subset.ALL, () -> "");
 }

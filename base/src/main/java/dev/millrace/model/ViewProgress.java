@@ -1,10 +1,7 @@
-package dev.millrace.source.internal.views;
+package dev.millrace.model;
 
-import dev.millrace.model.Batch;
-import dev.millrace.model.Namespace;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * How far the views are, if some of them lag. The position and the frontier of a batch stay before
@@ -16,14 +13,4 @@ import org.jspecify.annotations.Nullable;
  * @param completeUpTo the views whose age the position does not show, with their own cluster times
  */
 public record ViewProgress(
-    long frontier, Set<Namespace> unknown, Map<Namespace, Long> completeUpTo) {
-  /** A batch that reports this. */
-  public interface InBatch {
-    ViewProgress viewProgress();
-  }
-
-  /** Null unless the batch is of Millrace's own source of views. */
-  public static @Nullable ViewProgress of(Batch batch) {
-    return batch instanceof InBatch it ? it.viewProgress() : null;
-  }
-}
+    long frontier, Set<Namespace> unknown, Map<Namespace, Long> completeUpTo) {}

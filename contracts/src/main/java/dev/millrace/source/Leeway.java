@@ -1,7 +1,5 @@
-package dev.millrace.source.internal.views;
+package dev.millrace.source;
 
-import dev.millrace.model.Namespace;
-import dev.millrace.source.CopySource;
 import java.math.BigDecimal;
 
 /**
@@ -25,14 +23,5 @@ public record Leeway(boolean order, boolean lastDigits) {
     return (lastDigits && !areWhole)
         ? Math.abs(a.doubleValue() - b.doubleValue()) <= RELATIVE_ERROR * Math.abs(a.doubleValue())
         : a.compareTo(b) == 0;
-  }
-
-  /** A source that can have views. */
-  public interface InSource {
-    Leeway leeway(Namespace view);
-  }
-
-  public static Leeway of(CopySource source, Namespace name) {
-    return source instanceof InSource it ? it.leeway(name) : NONE;
   }
 }
