@@ -17,11 +17,13 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import dev.millrace.internal.log.LogContext;
+import dev.millrace.sink.Sink;
+import dev.millrace.source.Source;
 import dev.millrace.targets.TargetType;
 import dev.millrace.targets.TargetTypes;
-import dev.millrace.testing.Forwarding;
 import dev.millrace.testing.Repository;
 import dev.millrace.views.ViewOpener;
+import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -200,20 +202,31 @@ class ArchitectureTest {
         .containsExactlyInAnyOrder("tools/conformance", "tools/demo", "service");
   }
 
-  /** The tests of wrappers cannot demand a side interface that {@link Forwarding} does not list. */
+  /**
+   * A wrapper would hide an ability that callers find by its type. A sealed type is a choice of
+   * values.
+   */
   @ArchTest
-  static void everySideInterfaceIsListed(JavaClasses program) {
-    List<String> unlisted = new ArrayList<>();
-    Forwarding.SIDES.forEach((type, sides) ->
-        program.get(type).getAllSubclasses().stream()
-            .flatMap(it -> it.getAllRawInterfaces().stream())
-            .filter(it ->
-                it.getPackageName().startsWith("dev.millrace")
-                    && !it.getInstanceofChecksWithTypeOfSelf().isEmpty())
-            .map(JavaClass::reflect)
-            .filter(it -> !it.isAssignableFrom(type) && !sides.contains(it))
-            .forEach(it -> unlisted.add(it.getName() + " of " + type.getSimpleName())));
-    assertThat(unlisted).as("missing in Forwarding.SIDES").isEmpty();
+  static void noCodeFindsAnAbilityByInstanceof(JavaClasses program) {
+    assertThat(program)
+        .filteredOn(it -> it.isInterface() && !it.reflect().isSealed())
+        .flatMap(JavaClass::getInstanceofChecksWithTypeOfSelf)
+        .map(it -> it.getRawType().getSimpleName() + " in " + it.getOwner().getFullName())
+        .isEmpty();
+  }
+
+  @ArchTest
+  static void noSinkSourceOrPartHasADefaultMethod(JavaClasses program) {
+    assertThat(program)
+        .filteredOn(it ->
+            it.isInterface()
+                && (it.getPackageName().endsWith(".parts")
+                    || it.getName().contains("TargetParts$")
+                    || it.isEquivalentTo(Sink.class)
+                    || it.isEquivalentTo(Source.class)))
+        .isNotEmpty()
+        .flatMap(it -> List.of(it.reflect().getMethods()))
+        .noneMatch(Method::isDefault);
   }
 
   @ArchTest

@@ -7,9 +7,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link CheckpointStore} that also stores the progress of the audit, which compares the target
- * with the source: one JSON text for each collection. The texts are stored separately from the
- * checkpoint, so writing them never conflicts with a batch, and versions of Millrace without an
+ * The part of a {@link CheckpointStore} that stores the progress of the audit, which compares the
+ * target with the source: one JSON text for each collection. The texts are stored separately from
+ * the checkpoint, so writing them never conflicts with a batch, and versions of Millrace without an
  * audit do not see them.
  *
  * <p>With a store that lacks this ability, the audit begins again at each start.

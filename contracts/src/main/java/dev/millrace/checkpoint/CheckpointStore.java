@@ -89,6 +89,11 @@ public interface CheckpointStore extends AutoCloseable {
     return Optional.empty();
   }
 
+  /** Returns the place for the audit's progress, which is usable until this store is closed. */
+  default Optional<AuditStore> audit() {
+    return Optional.empty();
+  }
+
   /** Reads the state without changing or creating anything; empty if the pipeline never ran. */
   Optional<Stored> read();
 

@@ -2,9 +2,6 @@ package dev.millrace.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.checkpoint.AuditStore;
-import dev.millrace.checkpoint.CheckpointStore;
-import dev.millrace.checkpoint.internal.AdoptingStore;
 import java.lang.reflect.Array;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -24,8 +21,8 @@ import java.util.stream.Stream;
 
 /**
  * Checks that a wrapper passes each call, with its arguments, to the object that it wraps. The
- * compiler cannot check that for a default method, or for a side interface: one that callers find
- * with {@code instanceof}. Results are not compared, because many wrappers exist to change them.
+ * compiler cannot check that for a default method. Results are not compared, because many wrappers
+ * exist to change them.
  *
  * <pre>{@code
  * Forwarding.of(Source.class, Renamed::new)
@@ -34,11 +31,9 @@ import java.util.stream.Stream;
  * }</pre>
  */
 public final class Forwarding<T> {
-  /** The side interfaces of each type that has any. */
-  public static final Map<Class<?>, List<Class<?>>> SIDES =
-      Map.of(CheckpointStore.class, List.of(AuditStore.class, AdoptingStore.class));
 
   private final Class<T> type;
+  private final Class<? extends T> wrapped;
   private final Function<T, ? extends T> wrap;
   private final Map<String, String> declined = new TreeMap<>();
   private final List<Object> samples =
@@ -53,8 +48,9 @@ public final class Forwarding<T> {
     }
   }
 
-  private Forwarding(Class<T> type, Function<T, ? extends T> wrap) {
+  private Forwarding(Class<T> type, Class<? extends T> wrapped, Function<T, ? extends T> wrap) {
     this.type = type;
+    this.wrapped = wrapped;
     this.wrap = wrap;
   }
 
@@ -62,18 +58,19 @@ public final class Forwarding<T> {
    * @param wrap creates a wrapper around its argument; it is called again for each method
    */
   public static <T> Forwarding<T> of(Class<T> type, Function<T, ? extends T> wrap) {
-    return new Forwarding<>(type, wrap);
+    return new Forwarding<>(type, type, wrap);
+  }
+
+  /** As {@link #of(Class, Function)}, for a wrapper that needs an object of a subtype. */
+  public static <T, W extends T> Forwarding<T> of(
+      Class<T> type, Class<W> wrapped, Function<W, ? extends T> wrap) {
+    return new Forwarding<>(type, wrapped, it -> wrap.apply(wrapped.cast(it)));
   }
 
   /** Names a method that the wrapper answers itself, or calls with other arguments. */
   public Forwarding<T> declines(String method, String reason) {
     declined.put(method, reason);
     return this;
-  }
-
-  /** Names a side interface that the wrapper does not implement. */
-  public Forwarding<T> declines(Class<?> side, String reason) {
-    return declines(side.getName(), reason);
   }
 
   /** Uses these values for arguments and results of their types, which may otherwise be null. */
@@ -85,15 +82,9 @@ public final class Forwarding<T> {
   /** Also fails if something is declined needlessly, so that the reasons stay true. */
   public void check() {
     Map<String, String> missing = new TreeMap<>();
-    for (Class<?> each : interfaces()) {
-      if (!each.isInstance(wrapper(new CopyOnWriteArrayList<>()))) {
-        missing.put(each.getName(), "is not implemented");
-        continue;
-      }
-      for (Method method : each.getMethods()) {
-        if (!Modifier.isStatic(method.getModifiers())) {
-          problemOf(method).ifPresent(it -> missing.put(method.getName(), it));
-        }
+    for (Method method : type.getMethods()) {
+      if (!Modifier.isStatic(method.getModifiers())) {
+        problemOf(method).ifPresent(it -> missing.put(method.getName(), it));
       }
     }
     List<String> problems = new ArrayList<>();
@@ -128,13 +119,8 @@ public final class Forwarding<T> {
     return received.contains(Call.of(method, arguments)) ? Optional.empty() : Optional.of(problem);
   }
 
-  private Class<?>[] interfaces() {
-    return Stream.concat(Stream.of(type), SIDES.getOrDefault(type, List.of()).stream())
-        .toArray(Class<?>[]::new);
-  }
-
   private T wrapper(List<Call> received) {
-    return wrap.apply(type.cast(recorder(received, interfaces())));
+    return wrap.apply(type.cast(recorder(received, wrapped)));
   }
 
   /**
@@ -145,7 +131,7 @@ public final class Forwarding<T> {
   }
 
   @SuppressWarnings("ReferenceEquality") // The proxy equals only itself.
-  private Object recorder(List<Call> received, Class<?>... interfaces) {
+  private Object recorder(List<Call> received, Class<?> recorded) {
     Object identity = new Object();
     InvocationHandler handler =
         (proxy, method, arguments) -> {
@@ -157,7 +143,8 @@ public final class Forwarding<T> {
           received.add(Call.of(method, arguments));
           return sample(method.getReturnType());
         };
-    return Proxy.newProxyInstance(Forwarding.class.getClassLoader(), interfaces, handler);
+    return Proxy.newProxyInstance(
+        Forwarding.class.getClassLoader(), new Class<?>[] {recorded}, handler);
   }
 
   private Object sample(Class<?> wanted) {

@@ -150,7 +150,7 @@ final class CopyRun implements Contender {
         marked
             ? SinkOpener.of(
                 target.sink().target(),
-                context -> MarkedSink.around(target.sink().open(context), lags))
+                context -> new MarkedSink(target.sink().open(context), lags))
             : target.sink();
     long delivered =
         toTheEnd(

@@ -6,41 +6,48 @@ import dev.millrace.json.BsonBytes;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.RawValue;
+import dev.millrace.model.Term;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Modifier;
-import java.lang.reflect.Proxy;
+import dev.millrace.sink.parts.SinkParts;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.stream.Stream;
+import java.util.Optional;
 
 /** Wraps a sink, and records for each marked write how long it took until it was stored. */
-final class MarkedSink {
+record MarkedSink(Sink sink, Lags lags) implements Sink {
   private static final byte[] MARK = Writer.MARK.getBytes(StandardCharsets.US_ASCII);
 
-  private MarkedSink() {}
+  @Override
+  public SinkTraits traits() {
+    return sink.traits();
+  }
 
-  /** The result has the sink's interfaces, so that the engine treats it as it treats the sink. */
-  static Sink around(Sink sink, Lags lags) {
-    Class<?>[] interfaces =
-        Stream.<Class<?>>iterate(sink.getClass(), it -> it != Object.class, Class::getSuperclass)
-            .flatMap(it -> Stream.of(it.getInterfaces()))
-            .filter(it -> Modifier.isPublic(it.getModifiers()))
-            .distinct()
-            .toArray(Class<?>[]::new);
-    InvocationHandler handler =
-        (proxy, method, arguments) -> {
-          try {
-            Object result = method.invoke(sink, arguments);
-            return result instanceof Parcel batch ? new Marked(batch, lags) : result;
-          } catch (InvocationTargetException e) {
-            throw e.getTargetException();
-          }
-        };
-    return (Sink) Proxy.newProxyInstance(sink.getClass().getClassLoader(), interfaces, handler);
+  @Override
+  public SinkParts parts() {
+    return sink.parts();
+  }
+
+  @Override
+  public Optional<Checkpoint> fence(Term term, Optional<Checkpoint> stored) {
+    return sink.fence(term, stored);
+  }
+
+  @Override
+  public Parcel newParcel() {
+    return new Marked(sink.newParcel(), lags);
+  }
+
+  @Override
+  public boolean needsParcel() {
+    return sink.needsParcel();
+  }
+
+  @Override
+  public void close() {
+    sink.close();
   }
 
   private static final class Marked implements Parcel {

@@ -10,10 +10,9 @@ class MarkedSinkTest {
   @Test
   void forwardsEverything() {
     Lags lags = new Lags();
-    Forwarding.of(Sink.class, it -> MarkedSink.around(it, lags)).check();
+    Forwarding.of(Sink.class, it -> new MarkedSink(it, lags)).check();
     Forwarding.of(
-            Parcel.class,
-            it -> MarkedSink.around(Forwarding.stub(Sink.class, it), lags).newParcel())
+            Parcel.class, it -> new MarkedSink(Forwarding.stub(Sink.class, it), lags).newParcel())
         .check();
   }
 }

@@ -1,10 +1,9 @@
 package dev.millrace.checkpoint.internal;
 
-import dev.millrace.checkpoint.AuditStore;
 import dev.millrace.checkpoint.CheckpointStore;
 
 /** A store that can continue a pipeline whose position was in another store. */
-public interface AdoptingStore extends CheckpointStore, AuditStore {
+public interface AdoptingStore extends CheckpointStore {
   /**
    * The code of the {@code Fenced} error of {@link #resume} if the store lacks the term, because
    * its target was emptied or restored.

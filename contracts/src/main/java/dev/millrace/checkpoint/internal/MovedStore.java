@@ -7,8 +7,10 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.Nullable;
 
@@ -107,20 +109,25 @@ public record MovedStore(AdoptingStore target, CheckpointStore file)
   }
 
   @Override
+  public Optional<AuditStore> audit() {
+    return Optional.of(this);
+  }
+
+  @Override
   public Map<Namespace, String> readAudit() {
-    Map<Namespace, String> texts = new HashMap<>(target.readAudit());
-    if (file instanceof AuditStore it) {
-      it.readAudit().forEach(texts::putIfAbsent);
-    }
+    Map<Namespace, String> texts = new HashMap<>();
+    audits().forEach(it -> it.readAudit().forEach(texts::putIfAbsent));
     return texts;
   }
 
   @Override
   public void saveAudit(Term term, Namespace collection, @Nullable String text) {
-    target.saveAudit(term, collection, text);
-    if (file instanceof AuditStore it) {
-      it.saveAudit(term, collection, text);
-    }
+    audits().forEach(it -> it.saveAudit(term, collection, text));
+  }
+
+  /** The target comes first, because its texts count if both have one. */
+  private List<AuditStore> audits() {
+    return Stream.of(target, file).flatMap(it -> it.audit().stream()).toList();
   }
 
   @Override

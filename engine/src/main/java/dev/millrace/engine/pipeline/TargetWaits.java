@@ -2,18 +2,19 @@ package dev.millrace.engine.pipeline;
 
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
+import dev.millrace.model.Term;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.parts.SinkParts;
 import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 
 /** Measures how long the calls of a sink and a checkpoint store have been waiting. Thread-safe. */
 final class TargetWaits {
@@ -50,44 +51,70 @@ final class TargetWaits {
     }
   }
 
+  /** Measures the calls of the sink, of its batches, and of each of its parts. */
   Sink measuring(Sink sink) {
-    return measuring(Sink.class, sink);
+    return new MeasuredSink(sink);
   }
 
   /**
    * Measures every method of an interface. It uses a proxy, so that methods that are added later
-   * are measured too. The result has all public interfaces of {@code inner}, because the engine
-   * finds the abilities of a sink with {@code instanceof}.
+   * are measured too.
    */
   <T> T measuring(Class<T> type, T inner) {
-    Class<?>[] interfaces =
-        supertypes(inner.getClass())
-            .filter(
-                it -> it.isInterface() && !it.isSealed() && Modifier.isPublic(it.getModifiers()))
-            .distinct()
-            .toArray(Class<?>[]::new);
     return type.cast(
         Proxy.newProxyInstance(
-            inner.getClass().getClassLoader(),
-            interfaces,
-            (proxy, method, arguments) -> {
+            type.getClassLoader(),
+            new Class<?>[] {type},
+            (_, method, arguments) -> {
               try {
-                Object result = during(() -> method.invoke(inner, arguments));
-                return switch (result) {
-                  case Parcel batch -> new MeasuredBatch(batch);
-                  case SinkParts parts -> parts.wrapEach(this::measuring);
-                  case null, default -> result;
-                };
+                return during(() -> method.invoke(inner, arguments));
               } catch (InvocationTargetException e) {
                 throw e.getTargetException();
               }
             }));
   }
 
-  private static Stream<Class<?>> supertypes(Class<?> type) {
-    Stream<Class<?>> direct =
-        Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()));
-    return Stream.concat(Stream.of(type), direct.flatMap(TargetWaits::supertypes));
+  private final class MeasuredSink implements Sink {
+    private final Sink inner;
+    private final SinkParts parts;
+
+    MeasuredSink(Sink inner) {
+      this.inner = inner;
+      this.parts = inner.parts().wrapEach(TargetWaits.this::measuring);
+    }
+
+    @Override
+    public SinkTraits traits() {
+      return inner.traits();
+    }
+
+    @Override
+    public SinkParts parts() {
+      return parts;
+    }
+
+    @Override
+    public Optional<Checkpoint> fence(Term term, Optional<Checkpoint> stored) {
+      return during(() -> inner.fence(term, stored));
+    }
+
+    @Override
+    public Parcel newParcel() {
+      return new MeasuredBatch(during(inner::newParcel));
+    }
+
+    @Override
+    public boolean needsParcel() {
+      return during(inner::needsParcel);
+    }
+
+    @Override
+    public void close() {
+      during(() -> {
+        inner.close();
+        return inner;
+      });
+    }
   }
 
   /** Measures the calls of a batch without a proxy, because those for each change must be cheap. */

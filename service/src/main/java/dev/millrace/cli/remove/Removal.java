@@ -1,6 +1,5 @@
 package dev.millrace.cli.remove;
 
-import dev.millrace.checkpoint.AuditStore;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
 import dev.millrace.checkpoint.internal.stop.StoredStops;
@@ -236,7 +235,7 @@ public final class Removal {
   }
 
   private Set<Namespace> audited() {
-    return store instanceof AuditStore it ? it.readAudit().keySet() : Set.of();
+    return store.audit().map(it -> it.readAudit().keySet()).orElse(Set.of());
   }
 
   private boolean deletesDeadLetters() {
@@ -284,9 +283,7 @@ public final class Removal {
     if (isFenced) {
       target.delete(term, deletion);
     }
-    if (store instanceof AuditStore audit) {
-      audited().forEach(it -> audit.saveAudit(term, it, null));
-    }
+    store.audit().ifPresent(audit -> audited().forEach(it -> audit.saveAudit(term, it, null)));
     if (deletesDeadLetters()) {
       try (DeadLetterStore letters = deadLetters.get().orElseGet(NoDeadLetters::new)) {
         // Dead letters have no fence, and those of a pipeline that starts meanwhile must stay.

@@ -48,8 +48,9 @@ record WiredRecordReader(
     boolean keepsTexts = false;
     try (CheckpointStore store = wiring.store(config.get())) {
       stored = store.read();
-      if (stored.isPresent() && store instanceof AuditStore it) {
-        texts = it.readAudit();
+      Optional<AuditStore> audit = store.audit();
+      if (stored.isPresent() && audit.isPresent()) {
+        texts = audit.get().readAudit();
         keepsTexts = true;
       }
     }
@@ -124,7 +125,8 @@ record WiredRecordReader(
   @Override
   public void save(VerifyRecord record) {
     try (CheckpointStore store = wiring.store(config.get())) {
-      if (store instanceof AuditStore texts) {
+      AuditStore texts = store.audit().orElse(null);
+      if (texts != null) {
         String text = record.isEmpty() ? null : VerifyRecordJson.write(record);
         store.read().ifPresent(it -> texts.saveAudit(it.term(), VerifyRecordJson.KEY, text));
       }

@@ -413,6 +413,11 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
   }
 
   @Override
+  public Optional<AuditStore> audit() {
+    return Optional.of(this);
+  }
+
+  @Override
   public Map<Namespace, String> readAudit() {
     return translatingErrors("reading the progress of the audit", audit::read);
   }

@@ -236,6 +236,11 @@ public final class SqlCheckpointStore implements CheckpointStore, AuditStore {
   }
 
   @Override
+  public Optional<AuditStore> audit() {
+    return Optional.of(this);
+  }
+
+  @Override
   public Map<Namespace, String> readAudit() {
     refuseIfClosed();
     return place.exists()

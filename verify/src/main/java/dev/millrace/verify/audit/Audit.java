@@ -75,8 +75,7 @@ public final class Audit implements AutoCloseable {
   /** Reads what an audit of any instance has stored beside the checkpoint. */
   public static AuditEvidence evidence(CheckpointStore store) {
     AuditEvidence evidence = new AuditEvidence(new HashMap<>(), new HashMap<>());
-    Map<Namespace, String> texts =
-        store instanceof AuditStore audits ? audits.readAudit() : Map.of();
+    Map<Namespace, String> texts = store.audit().map(AuditStore::readAudit).orElse(Map.of());
     texts.forEach((name, text) ->
         AuditJson.read(text)
             .ifPresent(audit -> {
@@ -189,8 +188,7 @@ public final class Audit implements AutoCloseable {
   }
 
   private AuditContext context(Term term, CheckpointStore positions, RangeComparison comparison) {
-    Optional<AuditStore> store =
-        positions instanceof AuditStore it ? Optional.of(it) : Optional.empty();
+    Optional<AuditStore> store = positions.audit();
     AuditResults known = results;
     if (known == null || !known.term().equals(term)) {
       known = new AuditResults(term, store.map(AuditStore::readAudit).orElse(Map.of()));

@@ -8,7 +8,6 @@ import dev.millrace.owner.FilledTable.Author;
 import dev.millrace.owner.FilledTables;
 import dev.millrace.writer.storage.Blame;
 import dev.millrace.writer.storage.StorageCalls;
-import dev.millrace.writer.storage.internal.RemovableStorage;
 import dev.millrace.writer.storage.internal.SharedStorage;
 import java.util.HashMap;
 import java.util.List;
@@ -34,7 +33,7 @@ public record ExistingRows(StorageCalls calls, TableEntries entries) implements 
     // Another pipeline may have created tables since the last read.
     entries.reloadNames();
     Predicate<String> exists = calls.existingTables();
-    SharedStorage shared = calls.storage() instanceof SharedStorage it ? it : any -> false;
+    Optional<SharedStorage> shared = calls.storage().sharing();
     Map<Namespace, FilledTable> found = new HashMap<>();
     for (Namespace each : asked) {
       Optional<String> recorded = entries.latestTableOf(each);
@@ -43,10 +42,13 @@ public record ExistingRows(StorageCalls calls, TableEntries entries) implements 
         if ((recorded.isPresent() && !includesRecorded) || !exists.test(table)) {
           continue;
         }
-        if (shared.leavesAlone(table)) {
+        if (shared.filter(it -> it.leavesAlone(table)).isPresent()) {
           found.put(each, new FilledTable.Unsuitable());
         } else if (!calls.of(each).isEmpty(table)) {
-          Author author = shared.replacesProgram() ? Author.REPLACED_PROGRAM : Author.UNKNOWN;
+          Author author =
+              shared.filter(SharedStorage::replacesProgram).isPresent()
+                  ? Author.REPLACED_PROGRAM
+                  : Author.UNKNOWN;
           found.put(each, new FilledTable.Rows(label(table), author));
         }
       } catch (MillraceException e) {
@@ -63,6 +65,6 @@ public record ExistingRows(StorageCalls calls, TableEntries entries) implements 
   }
 
   private String label(String table) {
-    return calls.storage() instanceof RemovableStorage it ? it.label(table) : "table " + table;
+    return calls.storage().removal().map(it -> it.label(table)).orElse("table " + table);
   }
 }

@@ -12,7 +12,6 @@ import dev.millrace.writer.storage.StorageCalls;
 import dev.millrace.writer.storage.TableEntry;
 import dev.millrace.writer.storage.internal.OwnerRecords;
 import dev.millrace.writer.storage.internal.OwnerRecords.Entry;
-import dev.millrace.writer.storage.internal.SeparableStorage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -72,7 +71,7 @@ public final class StorageOwners implements OwnerStore {
 
   @Override
   public String otherPlace() {
-    return calls.storage() instanceof SeparableStorage it ? it.otherPlace() : "another target";
+    return calls.storage().otherPlace();
   }
 
   @Override

@@ -57,7 +57,8 @@ public final class StorageRecords implements TargetRecords {
   public static Optional<TargetRecords> of(
       StorageCalls calls, TableName template, String pipeline, @Nullable PositionKeeper positions) {
     Records records = RowRecords.of(calls, pipeline);
-    if (records instanceof RemovableRecords removable) {
+    RemovableRecords removable = records.removal().orElse(null);
+    if (removable != null) {
       TableEntries entries = new TableEntries(records, calls.storage(), template, pipeline);
       return Optional.of(new StorageRecords(calls, entries, removable, positions));
     }
@@ -86,9 +87,10 @@ public final class StorageRecords implements TargetRecords {
     existingAmong(keys)
         .forEach((name, key) ->
             tables.add(
-                storage instanceof RemovableStorage it
-                    ? new Table(key, it.label(name), it.dropCommands(name))
-                    : new Table(key, "table " + name, List.of())));
+                storage
+                    .removal()
+                    .map(it -> new Table(key, it.label(name), it.dropCommands(name)))
+                    .orElseGet(() -> new Table(key, "table " + name, List.of()))));
     return tables;
   }
 
@@ -122,12 +124,13 @@ public final class StorageRecords implements TargetRecords {
   public void fence(Term term) {
     records.takeOver(term);
     storage.takeOver(() -> records.requireTerm(term));
-    if (storage instanceof RemovableStorage it) {
+    RemovableStorage tables = storage.removal().orElse(null);
+    if (tables != null) {
       Holdings own = new Holdings(owners, Optional.empty());
       Set<String> keys = new HashSet<>(own.tables());
       // The fence of a shared table would also interrupt the other pipeline.
       keys.removeIf(key -> !own.partnersIn(key).isEmpty());
-      existingAmong(keys).keySet().forEach(it::fence);
+      existingAmong(keys).keySet().forEach(tables::fence);
     }
   }
 

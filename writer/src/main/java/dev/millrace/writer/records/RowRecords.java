@@ -268,4 +268,9 @@ public final class RowRecords implements Records, RemovableRecords {
   public OwnerRecords owners() {
     return owners;
   }
+
+  @Override
+  public Optional<RemovableRecords> removal() {
+    return Optional.of(this);
+  }
 }

@@ -6,6 +6,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.sink.internal.Suspensions;
 import dev.millrace.writer.storage.internal.OwnerRecords;
+import dev.millrace.writer.storage.internal.RemovableRecords;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -67,6 +68,11 @@ public interface Records {
 
   /** Returns the records of who owns which table. */
   OwnerRecords owners();
+
+  /** Without this part, {@code millrace remove} can only fence the target. */
+  default Optional<RemovableRecords> removal() {
+    return Optional.empty();
+  }
 
   /**
    * Compares the terms and throws, as a helper for implementations of {@link #requireTerm(Term)}.

@@ -5,6 +5,8 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.parts.ProgressCheck;
 import dev.millrace.table.TableView;
+import dev.millrace.writer.storage.internal.RemovableStorage;
+import dev.millrace.writer.storage.internal.SharedStorage;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -260,5 +262,21 @@ public interface TableStorage extends AutoCloseable {
   @Internal
   default Optional<ProgressCheck> progressCheck() {
     return Optional.empty();
+  }
+
+  @Internal
+  default Optional<SharedStorage> sharing() {
+    return Optional.empty();
+  }
+
+  @Internal
+  default Optional<RemovableStorage> removal() {
+    return Optional.empty();
+  }
+
+  /** Names, for messages, a setting that keeps the tables of two pipelines apart. */
+  @Internal
+  default String otherPlace() {
+    return "another target";
   }
 }

@@ -101,6 +101,11 @@ final class IcebergCheckpointStore implements CheckpointStore, AuditStore {
   }
 
   @Override
+  public Optional<AuditStore> audit() {
+    return Optional.of(this);
+  }
+
+  @Override
   public Map<Namespace, String> readAudit() {
     return call(audit::read);
   }

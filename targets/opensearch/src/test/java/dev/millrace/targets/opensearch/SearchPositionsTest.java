@@ -52,14 +52,14 @@ class SearchPositionsTest extends CheckpointStoreContractTest {
     Namespace dropped = new Namespace("shop", "c");
     try (AdoptingStore store = openStore(PIPELINE);
         AdoptingStore other = openStore("other")) {
-      assertThat(store.readAudit()).isEmpty();
+      assertThat(store.audit().orElseThrow().readAudit()).isEmpty();
       Term term = store.begin(OWNER).term();
-      store.saveAudit(term, kept, "{}");
-      store.saveAudit(term, dropped, "{}");
-      store.saveAudit(term, dropped, null);
+      store.audit().orElseThrow().saveAudit(term, kept, "{}");
+      store.audit().orElseThrow().saveAudit(term, dropped, "{}");
+      store.audit().orElseThrow().saveAudit(term, dropped, null);
 
-      assertThat(store.readAudit()).isEqualTo(Map.of(kept, "{}"));
-      assertThat(other.readAudit()).isEmpty();
+      assertThat(store.audit().orElseThrow().readAudit()).isEqualTo(Map.of(kept, "{}"));
+      assertThat(other.audit().orElseThrow().readAudit()).isEmpty();
     }
   }
 

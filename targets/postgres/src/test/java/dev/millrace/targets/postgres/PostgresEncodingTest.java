@@ -105,7 +105,7 @@ class PostgresEncodingTest {
     try (TableView view = config.parts().tables().orElseThrow().open("p");
         CheckpointStore store = config.parts().positions().orElseThrow().open("p")) {
       assertThat(view.isBehind(tea)).isFalse();
-      AuditStore audit = (AuditStore) store;
+      AuditStore audit = store.audit().orElseThrow();
       audit.saveAudit(TERM, tea, "{}");
       assertThat(audit.readAudit()).containsOnlyKeys(tea);
       audit.saveAudit(TERM, tea, null);

@@ -2,16 +2,16 @@ package dev.millrace.writer.storage.internal;
 
 import java.util.List;
 
-/** A storage that supports the removal of a pipeline beyond its records. */
+/** The part of a storage that supports the removal of a pipeline beyond its records. */
 public interface RemovableStorage {
   /** Names a table as the storage's users know it. */
-  default String label(String table) {
-    return "table " + table;
-  }
+  String label(String table);
 
   /** What the user runs to delete an existing table. */
   List<String> dropCommands(String table);
 
-  /** Rejects the writes to an existing table that earlier instances have already begun. */
-  default void fence(String table) {}
+  /**
+   * Rejects the writes to an existing table that earlier instances have already begun, if it can.
+   */
+  void fence(String table);
 }

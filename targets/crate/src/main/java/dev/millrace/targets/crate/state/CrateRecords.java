@@ -226,6 +226,11 @@ public final class CrateRecords implements Records, RemovableRecords {
   }
 
   @Override
+  public Optional<RemovableRecords> removal() {
+    return Optional.of(this);
+  }
+
+  @Override
   public Optional<Term> storedTerm() {
     return TableColumns.of(client, schema, StateTable.NAME)
         .flatMap(any -> state.read())

@@ -25,7 +25,6 @@ import dev.millrace.writer.storage.StaleRows;
 import dev.millrace.writer.storage.TableStorage;
 import dev.millrace.writer.storage.UserTables;
 import dev.millrace.writer.storage.internal.RemovableStorage;
-import dev.millrace.writer.storage.internal.SeparableStorage;
 import dev.millrace.writer.storage.internal.SharedStorage;
 import java.util.Collection;
 import java.util.HashMap;
@@ -46,8 +45,7 @@ import org.jspecify.annotations.Nullable;
  * A <em>refresh</em> is CrateDB's {@code REFRESH TABLE}, which makes written rows visible to
  * queries.
  */
-public final class CrateStorage
-    implements TableStorage, SeparableStorage, SharedStorage, RemovableStorage {
+public final class CrateStorage implements TableStorage, SharedStorage, RemovableStorage {
   private final CrateClient client;
   private final CrateSettings config;
   private final CrateRecords records;
@@ -113,6 +111,11 @@ public final class CrateStorage
   }
 
   @Override
+  public boolean replacesProgram() {
+    return false;
+  }
+
+  @Override
   public String otherPlace() {
     return "another `sink.schema`";
   }
@@ -141,6 +144,16 @@ public final class CrateStorage
   @Override
   public Optional<ProgressCheck> progressCheck() {
     return Optional.of(client::isMakingProgress);
+  }
+
+  @Override
+  public Optional<SharedStorage> sharing() {
+    return Optional.of(this);
+  }
+
+  @Override
+  public Optional<RemovableStorage> removal() {
+    return Optional.of(this);
   }
 
   /**
@@ -236,6 +249,15 @@ public final class CrateStorage
   @Override
   public List<String> dropCommands(String table) {
     return List.of("DROP TABLE %s;".formatted(quoted(table)));
+  }
+
+  /** CrateDB cannot reject a write that has begun. */
+  @Override
+  public void fence(String table) {}
+
+  @Override
+  public String label(String table) {
+    return "table " + table;
   }
 
   @Override

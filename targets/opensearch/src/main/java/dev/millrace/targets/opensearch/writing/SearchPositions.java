@@ -1,5 +1,6 @@
 package dev.millrace.targets.opensearch.writing;
 
+import dev.millrace.checkpoint.AuditStore;
 import dev.millrace.checkpoint.internal.AdoptingStore;
 import dev.millrace.checkpoint.internal.MovedStore;
 import dev.millrace.checkpoint.internal.StoredHolder;
@@ -35,7 +36,7 @@ import tools.jackson.databind.node.ObjectNode;
  * the audit's progress as one document for each collection. These {@linkplain RecordIndex records}
  * are saved separately from the batches of changes.
  */
-public final class SearchPositions implements AdoptingStore {
+public final class SearchPositions implements AdoptingStore, AuditStore {
   private static final Stored NEVER_RAN = new Stored(Term.NONE, Optional.empty(), Optional.empty());
 
   private final RecordIndex index;
@@ -250,6 +251,11 @@ public final class SearchPositions implements AdoptingStore {
                     .map(instance ->
                         new StoredHolder(instance, it.path("owner_address").asString("")).parse())))
         .orElse(NEVER_RAN);
+  }
+
+  @Override
+  public Optional<AuditStore> audit() {
+    return Optional.of(this);
   }
 
   @Override

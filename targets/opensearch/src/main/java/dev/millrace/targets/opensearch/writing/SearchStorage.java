@@ -28,7 +28,6 @@ import dev.millrace.writer.storage.TableEntry;
 import dev.millrace.writer.storage.TableStorage;
 import dev.millrace.writer.storage.UserTables;
 import dev.millrace.writer.storage.internal.RemovableStorage;
-import dev.millrace.writer.storage.internal.SeparableStorage;
 import dev.millrace.writer.storage.internal.SharedStorage;
 import java.time.Duration;
 import java.util.Collection;
@@ -55,7 +54,7 @@ import tools.jackson.databind.node.ObjectNode;
  * <em>reserved</em> names, which begin with {@code millrace_}, hold Millrace's own state instead.
  */
 public final class SearchStorage
-    implements TableStorage, UserTables, SeparableStorage, SharedStorage, RemovableStorage {
+    implements TableStorage, UserTables, SharedStorage, RemovableStorage {
 
   /**
    * The definition of the index for a temporary collection of MongoDB's {@code $out}. Its documents
@@ -181,6 +180,16 @@ public final class SearchStorage
   @Override
   public Optional<ProgressCheck> progressCheck() {
     return Optional.of(client::isMakingProgress);
+  }
+
+  @Override
+  public Optional<SharedStorage> sharing() {
+    return Optional.of(this);
+  }
+
+  @Override
+  public Optional<RemovableStorage> removal() {
+    return Optional.of(this);
   }
 
   /** Whether an index that fails in this way has lost no documents, and so needs no snapshot. */
