@@ -76,7 +76,17 @@ final class TargetReader {
 
   Target read(TargetType type) {
     try {
-      return type.configure(section, pipeline);
+      Target target = type.configure(section, pipeline);
+      List<String> removed = RemovedMethods.overriddenBy(target);
+      if (removed.isEmpty()) {
+        return target;
+      }
+      section.fault(
+          "type",
+          "%s, whose plugin overrides methods that Millrace no longer calls, so that it could delete rows that the plugin keeps: %s"
+              .formatted(type.name(), String.join(", ", removed)),
+          "a plugin that overrides traits() and parts() instead. Build it again, as the upgrade guide describes under Plugins");
+      return new Unreadable();
     } catch (InvalidSettingException reported) {
       return new Unreadable();
     } catch (RuntimeException | LinkageError e) {

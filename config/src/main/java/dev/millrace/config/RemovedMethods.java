@@ -1,0 +1,137 @@
+package dev.millrace.config;
+
+import static dev.millrace.targets.TargetTraits.Flag.KEEPS_DROPPED;
+import static dev.millrace.targets.TargetTraits.Flag.SOFT_DELETES;
+
+import dev.millrace.config.PluginClasses.PublicMethod;
+import dev.millrace.sink.Sink;
+import dev.millrace.targets.Target;
+import dev.millrace.targets.TargetTraits;
+import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Finds the methods of 1.3.0's {@link Target} and {@link Sink} that a plugin overrides, although
+ * Millrace no longer calls them. Java would ignore them. Millrace could then delete the rows that
+ * the plugin's {@code keepsDropped} was meant to keep.
+ */
+final class RemovedMethods {
+  static final Set<String> OF_TARGET =
+      Set.of(
+          "Optional againstSeveralInstances()",
+          "boolean appliesUpdates()",
+          "boolean canBeAudited()",
+          "List check(Trial, DeclaredTypes)",
+          "Duration commitDelay()",
+          "Optional cutover(String, Cutover$Followed)",
+          "Optional deadLetters(String)",
+          "boolean endsWithItsReader()",
+          "Optional exclusive()",
+          "Optional existingRows(String)",
+          "Optional existingRows(String, DeclaredTypes)",
+          "Map foreignRows(String, Set, Set)",
+          "boolean gathersChanges()",
+          "boolean keepsDropped()",
+          "boolean keepsHistory()",
+          "List lastingSettings()",
+          "Map namedCollections()",
+          "boolean needsDocuments()",
+          "Sink open(String, DeclaredTypes)",
+          "CheckpointStore positions(String)",
+          "Map rowSettings()",
+          "boolean softDeletes()",
+          "boolean storesPosition()",
+          "Optional tables(String)",
+          "boolean takesOneCollection()",
+          "Map unusedMappings(Set)",
+          "Optional upgrade(String)",
+          "Optional upgrade(String, Map)");
+
+  static final Set<String> OF_SINK =
+      Set.of(
+          "Map areEmpty(Set)",
+          "boolean awaitsLaterSnapshots()",
+          "Duration batchInterval()",
+          "Map bookmarks()",
+          "Set collections()",
+          "void continuesFrom(Checkpoint, Set)",
+          "boolean copiesBeside(Namespace)",
+          "Set copiesFirst(Set)",
+          "long deadLetters()",
+          "boolean handlesKeptRows()",
+          "boolean keepsCheckpoint()",
+          "boolean keepsDropped()",
+          "long mismatches()",
+          "Map missingValues()",
+          "boolean movesRenamed()",
+          "boolean needsEmptyCollections()",
+          "boolean needsOrderedSnapshots()",
+          "boolean needsSnapshotMarkers()",
+          "Map parents(Set)",
+          "List postponedChanges()",
+          "void rehearse(Term, Optional, Iterator)",
+          "Map rejected()",
+          "Map suspended()",
+          "Set writtenCollections()");
+
+  /**
+   * A record that has such a setting as a component overrides the method by accident. That is
+   * harmless if its traits agree, as they do with the setting in its {@code TableOptions}.
+   */
+  private static final Map<String, TargetTraits.Flag> FLAGS_OF_SETTINGS =
+      Map.of("softDeletes", SOFT_DELETES, "keepsDropped", KEEPS_DROPPED);
+
+  private RemovedMethods() {}
+
+  /**
+   * Returns each as {@code com.example.Folder.keepsDropped}, sorted; none for a built-in target.
+   */
+  static List<String> overriddenBy(Target target) {
+    PluginClasses plugin = new PluginClasses(target.getClass());
+    Stream<PublicMethod> ofTargets =
+        plugin.implementationsOf(Target.class).stream()
+            .flatMap(List::stream)
+            .filter(it -> OF_TARGET.contains(it.signature()) && !repeatsTraits(it, target));
+    // The parts of a sink still have these methods, and a sink of this version may implement them.
+    Stream<PublicMethod> ofSinks =
+        plugin.implementationsOf(Sink.class).stream()
+            .filter(methods -> methods.stream().anyMatch(RemovedMethods::isOfOldSink))
+            .flatMap(List::stream)
+            .filter(it -> OF_SINK.contains(it.signature()));
+    return Stream.concat(ofTargets, ofSinks)
+        .map(it -> it.owner() + "." + it.name())
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  /** Each sink of 1.3.0 had to implement this method, and no part has it. */
+  private static boolean isOfOldSink(PublicMethod method) {
+    return method.signature().equals("boolean keepsCheckpoint()");
+  }
+
+  private static boolean repeatsTraits(PublicMethod method, Target target) {
+    TargetTraits.Flag flag = FLAGS_OF_SETTINGS.get(method.name());
+    Class<?> type = target.getClass();
+    return flag != null
+        && type.isRecord()
+        && method.owner().equals(type.getName())
+        && Stream.of(type.getRecordComponents())
+            .filter(it -> it.getName().equals(method.name()))
+            .anyMatch(it -> valueOf(it, target).equals(target.traits().has(flag)));
+  }
+
+  private static Object valueOf(RecordComponent component, Target target) {
+    try {
+      Method accessor = component.getAccessor();
+      accessor.setAccessible(true);
+      return accessor.invoke(target);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+}
