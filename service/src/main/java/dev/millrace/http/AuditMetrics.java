@@ -34,7 +34,7 @@ record AuditMetrics(MeterRegistry registry, PipelineHandle pipeline) {
     gauge(
         "decisions",
         "Collections in which a repair would delete so many rows that a person must decide",
-        it -> lacksResults(it) ? Double.NaN : (double) it.count(Verdict.DECISION));
+        it -> lacksResults(it) ? Double.NaN : (double) it.count(Verdict.TOO_MANY_TO_DELETE));
     gauge(
         "errors",
         "Collections that the audit cannot compare, plus 1 if it fails as a whole",

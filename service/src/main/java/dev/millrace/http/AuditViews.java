@@ -35,7 +35,7 @@ final class AuditViews {
         Views.word(audit.state()),
         wording.ofAll(),
         shown.error(audit.error()),
-        Views.word(verdicts.min(Comparator.naturalOrder()).orElse(Verdict.UNCHECKED)),
+        word(verdicts.min(Comparator.naturalOrder()).orElse(Verdict.UNCHECKED)),
         audit.differing(),
         audit.missingValueCount(),
         audit.totals().documents(),
@@ -45,6 +45,15 @@ final class AuditViews {
         collections
             ? Optional.of(audit.collections().stream().map(this::collection).toList())
             : Optional.empty());
+  }
+
+  /** These words are part of the API. */
+  private static String word(Verdict verdict) {
+    return switch (verdict) {
+      case TOO_MANY_TO_DELETE -> "decision";
+      case PARTLY_COMPARED -> "undecided";
+      case DIFFERENT, FAILED, INCOMPLETE, UNCHECKED, EQUAL -> Views.word(verdict);
+    };
   }
 
   /**
@@ -73,7 +82,7 @@ final class AuditViews {
     Optional<CollectionAudit.Pass> pass = collection.audit().flatMap(CollectionAudit::pass);
     return new AuditInfo.Collection(
         collection.namespace().toString(),
-        Views.word(collection.verdict()),
+        word(collection.verdict()),
         wording.of(collection),
         detail(collection),
         collection.checked().map(Views::toSecond),
@@ -87,7 +96,7 @@ final class AuditViews {
   private String detail(AuditView.Collection collection) {
     String detail = collection.detail();
     boolean isAdvice =
-        collection.verdict() == Verdict.DECISION
+        collection.verdict() == Verdict.TOO_MANY_TO_DELETE
             || Stream.of(RepairObstacle.Kind.values())
                 .anyMatch(it -> detail.startsWith(it.advice()));
     return isAdvice ? detail : shown.error(detail);

@@ -28,9 +28,9 @@ record AuditWording(AuditView audit, Instant now) {
         missingValuesSuffix(collection)
             + collection.checked().map(it -> ", checked " + ago(it)).orElse("");
     return switch (collection.verdict()) {
-      case DECISION, DIFFERENT -> differ(collection.differing()) + checked;
+      case TOO_MANY_TO_DELETE, DIFFERENT -> differ(collection.differing()) + checked;
       case FAILED -> "cannot be compared";
-      case UNDECIDED -> undecided(collection) + checked;
+      case PARTLY_COMPARED -> undecided(collection) + checked;
       case INCOMPLETE ->
           collection.suspended()
               ? "not checked, because its table is suspended"

@@ -289,7 +289,7 @@ final class PipelineHealth {
   private Optional<HealthInfo> differingRows() {
     return pipeline
         .audit()
-        .filter(it -> it.differing() > 0 || it.count(AuditView.Verdict.DECISION) > 0)
+        .filter(it -> it.differing() > 0 || it.count(AuditView.Verdict.TOO_MANY_TO_DELETE) > 0)
         .map(it ->
             new HealthInfo(
                 NEEDS_YOU,

@@ -24,7 +24,11 @@ record ColumnGaps(
     Map<Namespace, Map<MissingField, Long>> missingValues,
     Map<Namespace, List<MissingPart>> droppedColumns) {
   /**
-   * @param ofThisRun the missing values that the pipeline has counted. It may not know older rows
+   * Joins two counts of missing values. That of the tables includes older rows, but a table does
+   * not store why a value is missing. The pipeline knows the causes, but only of the rows that it
+   * has written.
+   *
+   * @param ofThisRun the pipeline's count, which also stands for a table that cannot count
    */
   static ColumnGaps read(
       TableView tables,
@@ -34,31 +38,37 @@ record ColumnGaps(
     ofThisRun.forEach(missing::addAll);
     tables
         .countMissingValues(collections)
-        .forEach((name, counts) -> {
-          Map<MissingField, Long> own = missing.of(name);
-          // If both agree, the pipeline's counts also show which values have the right type.
-          if (!agree(counts, own)) {
+        .forEach((name, ofTable) -> {
+          Map<MissingField, Long> ofPipeline = missing.of(name);
+          if (!addsNothing(ofTable, ofPipeline)) {
             missing.forget(name);
-            counts.forEach((field, count) -> missing.add(name, confirmed(field, own), count));
+            ofTable.forEach(
+                (field, count) -> missing.add(name, withKnownCause(field, ofPipeline), count));
           }
         });
     return new ColumnGaps(missing.counts(), new TreeMap<>(tables.droppedColumns(collections)));
   }
 
-  private static boolean agree(Map<MissingField, Long> ofTarget, Map<MissingField, Long> own) {
-    return ofTarget.keySet().stream().allMatch(it -> it.cause() == Cause.OTHER_TYPE)
-        && MissingValues.byField(ofTarget).equals(MissingValues.byField(own));
+  /** Whether the table knows no cause, and has the same number as the pipeline for each field. */
+  private static boolean addsNothing(
+      Map<MissingField, Long> ofTable, Map<MissingField, Long> ofPipeline) {
+    return ofTable.keySet().stream().noneMatch(ColumnGaps::hasCause)
+        && MissingValues.byField(ofTable).equals(MissingValues.byField(ofPipeline));
   }
 
-  /**
-   * A table does not store why a value is missing, so its counts have {@code OTHER_TYPE} for all
-   * fields. That cause is unknown, unless the pipeline has seen it too.
-   */
-  private static MissingField confirmed(MissingField field, Map<MissingField, Long> own) {
-    return field.cause() != Cause.OTHER_TYPE
-            || own.containsKey(field.at(MissingValues.shown(field.path())))
-        ? field
-        : Cause.UNKNOWN_TYPE.in(field.path());
+  /** A count that does not know the cause reports the usual one. */
+  private static boolean hasCause(MissingField ofTable) {
+    return ofTable.cause() != Cause.OTHER_TYPE;
+  }
+
+  /** Keeps the usual cause only if the pipeline has seen it, because its advice is another type. */
+  private static MissingField withKnownCause(
+      MissingField ofTable, Map<MissingField, Long> ofPipeline) {
+    // The pipeline's count has a placeholder for a name that looks like data.
+    MissingField asCounted = ofTable.at(MissingValues.shown(ofTable.path()));
+    return hasCause(ofTable) || ofPipeline.containsKey(asCounted)
+        ? ofTable
+        : Cause.UNKNOWN_TYPE.in(ofTable.path());
   }
 
   boolean isEmpty() {

@@ -37,12 +37,12 @@ public record AuditView(
   /** What is known of a collection; the worst comes first. */
   public enum Verdict {
     /** A repair would delete very many rows, and a person must decide. */
-    DECISION,
+    TOO_MANY_TO_DELETE,
     DIFFERENT,
     /** An error keeps the audit from reading it. */
     FAILED,
     /** No row differs without a reason, but some are dead letters or could not be compared. */
-    UNDECIDED,
+    PARTLY_COMPARED,
     /** Its snapshot is not complete, or it is suspended. */
     INCOMPLETE,
     /** Its first pass has not ended. */

@@ -62,10 +62,10 @@ record Verdicts(AuditedPipeline pipeline, AuditSettings settings, AuditResults r
       Map<MissingField, Long> missingValues) {
     String error = results.error(name);
     Verdict verdict = verdict(audit, !error.isEmpty());
-    String detail =
-        verdict == Verdict.DECISION
-            ? AuditLog.decision(pipeline.name(), name, audit.extra())
-            : error.isEmpty() ? advice(audit) : error;
+    String detail = error.isEmpty() ? advice(audit) : error;
+    if (verdict == Verdict.TOO_MANY_TO_DELETE) {
+      detail = AuditLog.decision(pipeline.name(), name, audit.extra());
+    }
     return new Collection(name, verdict, Optional.of(audit), estimated, detail, missingValues);
   }
 
@@ -80,7 +80,7 @@ record Verdicts(AuditedPipeline pipeline, AuditSettings settings, AuditResults r
   private Verdict verdict(CollectionAudit audit, boolean fails) {
     if (audit.differing() > 0) {
       return settings.repair() && audit.hasTooManyExtra(settings.maxDeletes())
-          ? Verdict.DECISION
+          ? Verdict.TOO_MANY_TO_DELETE
           : Verdict.DIFFERENT;
     }
     if (fails) {
@@ -90,7 +90,7 @@ record Verdicts(AuditedPipeline pipeline, AuditSettings settings, AuditResults r
         .last()
         .map(it ->
             it.tally().undecided() + it.tally().deadLetters() > 0
-                ? Verdict.UNDECIDED
+                ? Verdict.PARTLY_COMPARED
                 : Verdict.EQUAL)
         .orElse(Verdict.UNCHECKED);
   }

@@ -97,7 +97,7 @@ record Rejections(Database database, DeadLetters deadLetters, MisfitPolicy polic
         .filter(it -> it.userType() != null && missing.contains(it.field()))
         .map(it ->
             ". Column %s would be NULL, because the value does not fit its type %s"
-                .formatted(it.name(), values.definition(it, null)))
+                .formatted(it.name(), values.definitionOf(it)))
         .collect(Collectors.joining());
   }
 

@@ -12,18 +12,32 @@ import org.jspecify.annotations.Nullable;
 
 /** How a database stores the values of fields in columns of their own. Has no state. */
 public interface ColumnValues extends ColumnStorage {
-  /** Returns the SQL type, as in {@code CREATE TABLE}. */
+  /** Returns the SQL type that Millrace gives such a column, as in {@code CREATE TABLE}. */
   String definition(ColumnType type);
 
-  /** As {@link #definition(ColumnType)}, for a column that is about to get this number, if any. */
-  default String definition(ColumnType type, @Nullable Object number) {
-    return definition(type);
+  /** Returns the SQL type for this number, in a database that has several types for numbers. */
+  default String numberDefinition(Object number) {
+    return definition(ColumnType.NUMBER);
   }
 
-  /** As {@link #definition(ColumnType, Object)}, but prefers the type that a user has chosen. */
-  default String definition(FieldColumn column, @Nullable Object number) {
-    UserType type = column.userType();
-    return type == null ? definition(column.type(), number) : type.sql();
+  /** Returns the SQL type of a column: the one that a user has chosen, or else Millrace's. */
+  default String definitionOf(FieldColumn column) {
+    return definitionOfNew(column, null);
+  }
+
+  /**
+   * As {@link #definitionOf}, for a column that is about to be created.
+   *
+   * @param number a value that the column must hold; null if none is known
+   */
+  default String definitionOfNew(FieldColumn column, @Nullable Object number) {
+    UserType chosen = column.userType();
+    if (chosen != null) {
+      return chosen.sql();
+    }
+    return column.type() == ColumnType.NUMBER && number != null
+        ? numberDefinition(number)
+        : definition(column.type());
   }
 
   /** Returns the SQL type without a collation. */

@@ -246,9 +246,7 @@ public final class ColumnCatalog {
 
   /** Returns the column's name and type, as in {@code CREATE TABLE}. */
   public String definition(FieldColumn column) {
-    return dialect.quotedColumn(column.name())
-        + " "
-        + dialect.columnValues().definition(column, null);
+    return dialect.quotedColumn(column.name()) + " " + dialect.columnValues().definitionOf(column);
   }
 
   /** Forgets the columns of these fields. The table stays as it is. */

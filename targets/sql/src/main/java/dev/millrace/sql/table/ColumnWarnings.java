@@ -138,7 +138,7 @@ public final class ColumnWarnings {
                   "column {column} of table {table} is NULL in the rows that list its field in `_mismatches`: their values do not fit its type {type}",
                   inSentence(column),
                   table.name(),
-                  dialect.columnValues().definition(column, null))
+                  dialect.columnValues().definitionOf(column))
               .advice(
                   "`document` has the values. {}",
                   ColumnAdvice.phrase(

@@ -191,7 +191,8 @@ public final class TypedTables {
     List<String> definitions = new ArrayList<>();
     definitions.add(dialect.ddl().keyColumn());
     for (FieldColumn column : columns) {
-      String type = dialect.columnValues().definition(column, plan.fractions().get(column.field()));
+      String type =
+          dialect.columnValues().definitionOfNew(column, plan.fractions().get(column.field()));
       definitions.add(dialect.quotedColumn(column.name()) + " " + type);
     }
     definitions.add(dialect.ddl().documentColumn());

@@ -46,10 +46,8 @@ enum SqliteValues implements ColumnValues {
 
   /** To widen the column afterwards, SQLite would read the definitions of all tables again. */
   @Override
-  public String definition(ColumnType type, @Nullable Object number) {
-    return type == ColumnType.NUMBER && number != null
-        ? NumberDeclaration.of(stored(type, number)).sql()
-        : definition(type);
+  public String numberDefinition(Object number) {
+    return NumberDeclaration.of(stored(ColumnType.NUMBER, number)).sql();
   }
 
   /** Older versions declared times as TEXT. */

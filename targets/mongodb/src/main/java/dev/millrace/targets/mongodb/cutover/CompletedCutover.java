@@ -8,12 +8,10 @@ import dev.millrace.targets.mongodb.client.MongoSettings;
 import dev.millrace.targets.mongodb.client.TargetClient;
 import dev.millrace.targets.mongodb.definitions.Definition;
 import dev.millrace.targets.mongodb.definitions.SourceDefinitions;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -31,34 +29,62 @@ record CompletedCutover(
    * @param listed lists what the pipeline follows in the source
    */
   Optional<Cutover.Completion> read(Supplier<Stream<Definition>> listed, TimeSeriesCopy counter) {
-    Optional<Position> start =
+    Optional<Position> wayBackStart =
         CutoverRecord.wayBackStart(target.collection(config.states()), pipeline);
-    Optional<Long> since = start.flatMap(this::wayBackSince);
-    Map<Namespace, MovedNames.Moved> moved =
-        new MovedNames(target.client(), config.database())
-            .read(pipeline).stream()
-                .collect(Collectors.toMap(MovedNames.Moved::original, it -> it));
-    Set<Namespace> changed = new TreeSet<>();
-    // Once the reverse pipeline has started, it may have made the changes itself.
-    for (Definition it : since.isPresent() ? List.<Definition>of() : listed.get().toList()) {
-      MovedNames.Moved record = moved.get(it.name());
-      // Without a start, an older Millrace has completed the cut-over, and recorded no collections.
-      boolean isSame =
-          switch (it.kind()) {
-            case VIEW -> true;
-            case COLLECTION ->
-                record == null ? start.isEmpty() : record.originalUuid().equals(it.uuid());
-            case TIME_SERIES -> record != null && hasSameMeasurements(it, record, counter);
-          };
-      if (!isSame) {
-        changed.add(it.name());
-      }
-    }
-    Predicate<Namespace> expires =
-        name -> Optional.ofNullable(moved.get(name)).filter(MovedNames.Moved::expires).isPresent();
+    Optional<Long> wayBackSince = wayBackStart.flatMap(this::wayBackSince);
+    // A cut-over records the collections together with that start. An older Millrace recorded
+    // neither.
+    Recorded recorded = new Recorded(readMoved(), /* isComplete= */ wayBackStart.isPresent());
+    // Once the reverse pipeline has started, it may have made any change itself.
+    Set<Namespace> changed =
+        wayBackSince.isPresent() ? Set.of() : changedAmong(listed.get(), recorded, counter);
     return new CutoverRecord(target, config, pipeline)
         .last()
-        .map(last -> new Cutover.Completion(last, since, changed, expires));
+        .map(last -> new Cutover.Completion(last, wayBackSince, changed, recorded::expires));
+  }
+
+  /**
+   * The source's collections at the time of the cut-over.
+   *
+   * @param isComplete whether a collection that it lacks did not exist then
+   */
+  private record Recorded(Map<Namespace, MovedNames.Moved> collections, boolean isComplete) {
+    Optional<MovedNames.Moved> find(Namespace name) {
+      return Optional.ofNullable(collections.get(name));
+    }
+
+    boolean expires(Namespace name) {
+      return find(name).filter(MovedNames.Moved::expires).isPresent();
+    }
+
+    /** Whether the collection was created, or dropped and created again, after the cut-over. */
+    boolean isNew(Definition collection) {
+      return find(collection.name())
+          .map(it -> !it.originalUuid().equals(collection.uuid()))
+          .orElse(isComplete);
+    }
+  }
+
+  private Map<Namespace, MovedNames.Moved> readMoved() {
+    return new MovedNames(target.client(), config.database())
+        .read(pipeline).stream().collect(Collectors.toMap(MovedNames.Moved::original, it -> it));
+  }
+
+  private Set<Namespace> changedAmong(
+      Stream<Definition> listed, Recorded recorded, TimeSeriesCopy counter) {
+    return listed
+        .filter(it ->
+            switch (it.kind()) {
+              case VIEW -> false;
+              case COLLECTION -> recorded.isNew(it);
+              case TIME_SERIES ->
+                  recorded
+                      .find(it.name())
+                      .filter(moved -> hasSameMeasurements(it, moved, counter))
+                      .isEmpty();
+            })
+        .map(Definition::name)
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   /**

@@ -63,7 +63,7 @@ record PostgresDdl(PostgresDialect dialect) implements SqlDdl {
             "ALTER COLUMN %s TYPE %s USING %s"
                 .formatted(
                     quote(column.name()),
-                    dialect.columnValues().definition(next, null),
+                    dialect.columnValues().definitionOf(next),
                     converted(column, next))));
     return List.of(
         "ALTER TABLE %s %s".formatted(dialect.quoted(table), String.join(", ", changes)));
