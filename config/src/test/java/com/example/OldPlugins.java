@@ -93,10 +93,10 @@ public final class OldPlugins {
     }
   }
 
-  /** A sink of 1.3.0. */
+  /** Has methods of 1.3.0, although it was built again. */
   public interface OldSink extends Sink {
-    default boolean keepsCheckpoint() {
-      return false;
+    default boolean keepsDropped() {
+      return true;
     }
 
     default Map<Namespace, String> suspended() {

@@ -51,26 +51,32 @@ final class RemovedMethods {
           "Optional upgrade(String)",
           "Optional upgrade(String, Map)");
 
-  static final Set<String> OF_SINK =
+  private static final Set<String> OF_SINK =
       Set.of(
-          "Map areEmpty(Set)",
           "boolean awaitsLaterSnapshots()",
           "Duration batchInterval()",
-          "Map bookmarks()",
-          "Set collections()",
-          "void continuesFrom(Checkpoint, Set)",
           "boolean copiesBeside(Namespace)",
           "Set copiesFirst(Set)",
-          "long deadLetters()",
           "boolean handlesKeptRows()",
           "boolean keepsCheckpoint()",
           "boolean keepsDropped()",
-          "long mismatches()",
-          "Map missingValues()",
           "boolean movesRenamed()",
           "boolean needsEmptyCollections()",
           "boolean needsOrderedSnapshots()",
-          "boolean needsSnapshotMarkers()",
+          "boolean needsSnapshotMarkers()");
+
+  /**
+   * These have moved from the sink to its parts, which a sink of this version may implement itself.
+   */
+  private static final Set<String> OF_SINK_PARTS =
+      Set.of(
+          "Map areEmpty(Set)",
+          "Map bookmarks()",
+          "Set collections()",
+          "void continuesFrom(Checkpoint, Set)",
+          "long deadLetters()",
+          "long mismatches()",
+          "Map missingValues()",
           "Map parents(Set)",
           "List postponedChanges()",
           "void rehearse(Term, Optional, Iterator)",
@@ -96,12 +102,12 @@ final class RemovedMethods {
         plugin.implementationsOf(Target.class).stream()
             .flatMap(List::stream)
             .filter(it -> OF_TARGET.contains(it.signature()) && !repeatsTraits(it, target));
-    // The parts of a sink still have these methods, and a sink of this version may implement them.
+    // Each sink of 1.3.0 has a method of OF_SINK, because keepsCheckpoint was required.
     Stream<PublicMethod> ofSinks =
         plugin.implementationsOf(Sink.class).stream()
-            .filter(methods -> methods.stream().anyMatch(RemovedMethods::isOfOldSink))
+            .filter(methods -> methods.stream().anyMatch(it -> OF_SINK.contains(it.signature())))
             .flatMap(List::stream)
-            .filter(it -> OF_SINK.contains(it.signature()));
+            .filter(it -> isOfSink(it.signature()));
     return Stream.concat(ofTargets, ofSinks)
         .map(it -> it.owner() + "." + it.name())
         .distinct()
@@ -109,9 +115,8 @@ final class RemovedMethods {
         .toList();
   }
 
-  /** Each sink of 1.3.0 had to implement this method, and no part has it. */
-  private static boolean isOfOldSink(PublicMethod method) {
-    return method.signature().equals("boolean keepsCheckpoint()");
+  static boolean isOfSink(String signature) {
+    return OF_SINK.contains(signature) || OF_SINK_PARTS.contains(signature);
   }
 
   private static boolean repeatsTraits(PublicMethod method, Target target) {

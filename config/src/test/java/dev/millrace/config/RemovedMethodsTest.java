@@ -65,7 +65,7 @@ class RemovedMethodsTest {
   void refusesAnOldSinkWithoutOpeningIt() {
     assertThat(RemovedMethods.overriddenBy(new OldPlugins.WithOwnSink()))
         .containsExactly(
-            "com.example.OldPlugins$OldSink.keepsCheckpoint",
+            "com.example.OldPlugins$OldSink.keepsDropped",
             "com.example.OldPlugins$OldSink.suspended");
   }
 
@@ -94,7 +94,7 @@ class RemovedMethodsTest {
         .allMatch(it -> exists(it, Target.class) != RemovedMethods.OF_TARGET.contains(it));
     assertThat(released("sink/Sink"))
         .isNotEmpty()
-        .allMatch(it -> exists(it, Sink.class) != RemovedMethods.OF_SINK.contains(it));
+        .allMatch(it -> exists(it, Sink.class) != RemovedMethods.isOfSink(it));
   }
 
   private static boolean exists(String signature, Class<?> type) {
