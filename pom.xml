@@ -534,15 +534,29 @@
               <onlyModified>true</onlyModified>
               <excludes>
                 <exclude>*.internal</exclude>
-                <exclude>dev.millrace.sink.Sink</exclude>
+                <!-- Traits and parts have replaced these. RemovedMethods refuses a plugin that overrides one. -->
                 <exclude>dev.millrace.sink.SinkDefaults</exclude>
-                <exclude>dev.millrace.targets.Target</exclude>
                 <exclude>dev.millrace.targets.TargetDefaults</exclude>
-                <exclude>dev.millrace.table.TableView</exclude>
-                <exclude>dev.millrace.writer.TableTarget</exclude>
-                <exclude>dev.millrace.writer.TargetWithTables</exclude>
-                <!-- Only an override is gone. TableTarget still inherits the method from Target. -->
-                <exclude>dev.millrace.writer.TableTarget#foreignRows(java.lang.String,java.util.Set,java.util.Set)</exclude>
+                <exclude>dev.millrace.sink.Sink#keepsCheckpoint()</exclude>
+                <exclude>dev.millrace.sink.Sink#movesRenamed()</exclude>
+                <exclude>dev.millrace.sink.Sink#newParcel()</exclude>
+                <exclude>dev.millrace.sink.Sink#rehearse(*,*,*)</exclude>
+                <exclude>dev.millrace.table.TableView#commitDelay()</exclude>
+                <exclude>dev.millrace.table.TableView#keepsDropped()</exclude>
+                <exclude>dev.millrace.targets.Target#check(*,*)</exclude>
+                <exclude>dev.millrace.targets.Target#open(*,*)</exclude>
+                <exclude>dev.millrace.writer.TableTarget#againstSeveralInstances()</exclude>
+                <exclude>dev.millrace.writer.TableTarget#deadLetters(*)</exclude>
+                <exclude>dev.millrace.writer.TableTarget#foreignRows(*,*,*)</exclude>
+                <exclude>dev.millrace.writer.TableTarget#open(*,*)</exclude>
+                <exclude>dev.millrace.writer.TableTarget#tables(*)</exclude>
+                <exclude>dev.millrace.writer.TargetWithTables#canBeAudited()</exclude>
+                <exclude>dev.millrace.writer.TargetWithTables#gathersChanges()</exclude>
+                <exclude>dev.millrace.writer.TargetWithTables#keepsDropped()</exclude>
+                <exclude>dev.millrace.writer.TargetWithTables#lastingSettings()</exclude>
+                <exclude>dev.millrace.writer.TargetWithTables#rowSettings()</exclude>
+                <exclude>dev.millrace.writer.TargetWithTables#softDeletes()</exclude>
+                <exclude>dev.millrace.writer.TargetWithTables#takesOneCollection()</exclude>
               </excludes>
               <!-- Signatures in a baseline name types that are no API, and that may no longer exist. -->
               <ignoreMissingClasses>true</ignoreMissingClasses>
@@ -585,20 +599,16 @@
                     <include>dev.millrace.codes.CodeSection</include>
                     <include>dev.millrace.embedded.BatchHandler</include>
                     <include>dev.millrace.model.Probe</include>
-                    <include>dev.millrace.sink.Sink</include>
-                    <include>dev.millrace.sink.SinkDefaults</include>
                     <include>dev.millrace.table.TableView</include>
                     <include>dev.millrace.targets.Target</include>
-                    <include>dev.millrace.targets.TargetDefaults</include>
                     <include>dev.millrace.targets.TargetType</include>
                     <include>dev.millrace.writer.TableTarget</include>
                     <include>dev.millrace.writer.TargetWithTables</include>
                     <include>dev.millrace.writer.storage.TableStorage</include>
                     <include>dev.millrace.writer.storage.UserTables</include>
                   </includes>
-                  <!-- Their elements were texts with a mark, and are types now. No guide or example overrides them. -->
+                  <!-- Its elements were texts with a mark, and are types now. No guide or example overrides it. -->
                   <excludes combine.children="append">
-                    <exclude>dev.millrace.sink.SinkDefaults#suspended()</exclude>
                     <exclude>dev.millrace.table.TableView#missingValues(dev.millrace.model.Namespace,dev.millrace.model.RawValue)</exclude>
                   </excludes>
                   <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>

@@ -28,8 +28,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a resume position in an {@link ExclusiveSink} is this pipeline's. It compares the
- * source and the collections. Names prove nothing, because pipelines can have the same default
+ * Decides whether a resume position in a stream or a state topic is this pipeline's. It compares
+ * the source and the collections. Names prove nothing, because pipelines can have the same default
  * name.
  *
  * <p>It connects to the source only if the settings and the stored checkpoint leave a doubt. Not

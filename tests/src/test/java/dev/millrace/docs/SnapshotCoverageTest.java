@@ -3,19 +3,17 @@ package dev.millrace.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.config.SourceConfig;
-import dev.millrace.sink.Sink;
+import dev.millrace.sink.SinkTraits;
+import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.source.mongo.options.EventRules;
 import dev.millrace.source.mongo.options.MongoSourceOptions;
 import dev.millrace.testing.Repository;
-import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** A setting that no test combines with a busy snapshot can lose documents unnoticed. */
 class SnapshotCoverageTest {
-  private static final Pattern KIND_OF_SINK = Pattern.compile("public interface (\\w+Sink)\\b");
 
   @Test
   void theDesignNamesATestForEachSettingOfTheSourceAndEachTraitOfASink() {
@@ -35,12 +33,15 @@ class SnapshotCoverageTest {
   }
 
   private static Stream<String> traits() {
-    Stream<String> options =
-        Stream.of(Sink.class.getMethods()).filter(Method::isDefault).map(Method::getName);
-    Stream<String> kinds =
-        Repository.files(Repository.root().resolve("contracts/src/main/java"), "Sink.java").stream()
-            .flatMap(file -> KIND_OF_SINK.matcher(Repository.read(file)).results())
-            .map(it -> it.group(1));
-    return Stream.concat(options, kinds);
+    Stream<String> flags = Stream.of(SinkTraits.Flag.values()).map(Enum::name);
+    Stream<String> values =
+        Stream.of(SinkTraits.class.getRecordComponents())
+            .map(RecordComponent::getName)
+            .filter(it -> !it.equals("flags"));
+    Stream<String> parts =
+        Stream.of(SinkParts.class.getMethods())
+            .filter(it -> it.getName().matches("with[A-Z].*"))
+            .map(it -> it.getParameterTypes()[0].getSimpleName());
+    return Stream.of(flags, values, parts).flatMap(it -> it);
   }
 }

@@ -10,7 +10,6 @@ import dev.millrace.model.internal.DeploymentId;
 import dev.millrace.model.internal.DeploymentId.Sameness;
 import dev.millrace.source.CopyPlan.Overwrite;
 import dev.millrace.source.PrivateFingerprints;
-import dev.millrace.source.Source;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -39,7 +38,7 @@ record StartFacts(
    * How the opened source relates to the stored checkpoint.
    *
    * @param opened the position at which the source begins
-   * @param skipsChanges see {@link Source#skipsChanges}
+   * @param skipsChanges see {@link dev.millrace.source.SourceTraits.Flag#SKIPS_CHANGES}
    */
   record History(
       Optional<Checkpoint> stored,

@@ -266,7 +266,7 @@ class PipelineStartTest {
             Owning.class);
     SinkParts parts =
         SinkParts.NONE
-            .withListing(recording("sink", CollectionListing.class, CollectionListing.of(Set::of)))
+            .withListing(recording("sink", CollectionListing.class, new Listing()))
             .withEmptinessCheck(recording("sink", EmptinessCheck.class, _ -> Map.of()))
             .withOwning(owning)
             .withExclusivity(recording("sink", Exclusivity.class, _ -> {}))
@@ -281,6 +281,19 @@ class PipelineStartTest {
             "parts",
             parts),
         Sink.class);
+  }
+
+  /** As in most targets, the written collections are all collections. */
+  private final class Listing implements CollectionListing {
+    @Override
+    public Set<Namespace> collections() {
+      return Set.of();
+    }
+
+    @Override
+    public Set<Namespace> writtenCollections() {
+      return recording("sink", CollectionListing.class, this).collections();
+    }
   }
 
   private <T> T stub(String name, Map<String, Object> answers, Class<T> type) {

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Gives the options of tables the form of {@link dev.millrace.targets.Target#rowSettings}.
+ * Gives the options of tables the form of {@link dev.millrace.targets.TargetTraits#rowSettings}.
  * Checkpoints store these texts or their checksums, so the texts must stay the same in later
  * releases.
  *
