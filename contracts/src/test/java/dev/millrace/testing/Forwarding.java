@@ -31,7 +31,6 @@ import java.util.stream.Stream;
  * }</pre>
  */
 public final class Forwarding<T> {
-
   private final Class<T> type;
   private final Class<? extends T> wrapped;
   private final Function<T, ? extends T> wrap;

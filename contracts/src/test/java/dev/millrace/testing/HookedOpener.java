@@ -37,7 +37,6 @@ record HookedOpener(Hooks hooks, SourceOpener inner) implements SourceOpener {
   }
 
   private record HookedSource(Hooks hooks, Source inner) implements Source {
-
     /** Tests wait for what the stream says; a patient read would make each of them wait longer. */
     private static final long LONGEST_WAIT_MILLIS = 20;
 

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 
 /** A setting that no test combines with a busy snapshot can lose documents unnoticed. */
 class SnapshotCoverageTest {
-
   @Test
   void theDesignNamesATestForEachSettingOfTheSourceAndEachTraitOfASink() {
     String page = Repository.read(Repository.root().resolve("tests/DESIGN.md"));

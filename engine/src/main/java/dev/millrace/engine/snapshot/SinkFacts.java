@@ -22,7 +22,6 @@ import org.bson.BsonValue;
 
 /** What snapshots need to know of a fenced {@link Sink}. It caches answers for one start. */
 public final class SinkFacts {
-
   private final SinkTraits traits;
   private final SinkParts parts;
   private final boolean movesRenamed;
@@ -32,7 +31,6 @@ public final class SinkFacts {
   private final Map<Namespace, Boolean> allowsChanges = new HashMap<>();
 
   public SinkFacts(Sink sink, KeptRows keptRows) {
-
     this.traits = sink.traits();
     this.parts = sink.parts();
     this.movesRenamed =

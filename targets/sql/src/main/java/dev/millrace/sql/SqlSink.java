@@ -85,7 +85,6 @@ import org.bson.BsonValue;
  * thread writes, so that the next batch is converted meanwhile.
  */
 public final class SqlSink extends TableWriter implements TableConstraints, ColumnCounts {
-
   /**
    * An idle sink checks that the database has not lost the last batch, as it can in a failover.
    * Frequent checks would keep a serverless database from suspending itself. So the sink checks

@@ -76,7 +76,6 @@ public final class EmptyStream implements Source {
     this.lastTick = clock.tick();
     this.opened = Position.ofScan(lastTick);
     this.deployment = deployment;
-
     this.scope = scope;
     this.traits =
         SourceTraits.USUAL

@@ -46,7 +46,6 @@ import org.jspecify.annotations.Nullable;
  * transactions are complete.
  */
 public final class MongoSource implements Source, MemoryLimits {
-
   private static final Duration REPORTS_SILENCE_AFTER = Duration.ofSeconds(20);
 
   private final MongoClient client;

@@ -13,7 +13,6 @@ import java.util.Optional;
 
 /** Commits each batch and waits for the maintenance, as the contract suites expect of a sink. */
 record CommittingSink(IcebergSink sink) implements Sink {
-
   @Override
   public Parcel newParcel() {
     Parcel batch = sink.newParcel();

@@ -46,7 +46,6 @@ record KafkaTarget(
     MisfitPolicy misfits,
     Map<String, Secret> properties)
     implements KafkaSettings, Target {
-
   KafkaTarget {
     servers = List.copyOf(servers);
     properties = Map.copyOf(properties);

@@ -78,7 +78,6 @@ import org.bson.BsonValue;
  * <p>The <em>engine</em> is the part of Millrace that reads the source and calls this sink.
  */
 final class MongoSink extends TableWriter implements CollectionListing {
-
   private final TargetClient target;
   private final Secret sourceUri;
   private final StateDocument state;

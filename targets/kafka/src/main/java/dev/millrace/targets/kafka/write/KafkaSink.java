@@ -81,7 +81,6 @@ import org.slf4j.LoggerFactory;
  * state, which shows whether the last transaction was committed.
  */
 public final class KafkaSink implements Sink, Seizing, Exclusivity, Rejections, WarmUp, Suspending {
-
   private static final Logger LOG = LoggerFactory.getLogger(KafkaSink.class);
 
   private final KafkaSettings config;
@@ -100,7 +99,6 @@ public final class KafkaSink implements Sink, Seizing, Exclusivity, Rejections, 
   private final WriteTimeouts timeouts;
   private volatile Optional<Future<?>> inFlight = Optional.empty();
   private volatile boolean closed;
-
   private volatile @Nullable Producer<byte[], byte[]> producer;
   private volatile @Nullable WriterState writerState;
 

@@ -41,7 +41,6 @@ class LinkTrafficTest {
 
   @Test
   void waitsLongerOnTheConnectionAfterATimeout() {
-
     traffic.timedOut();
     LinkTraffic next = new LinkTraffic(() -> time.toNanos(), escalation);
 

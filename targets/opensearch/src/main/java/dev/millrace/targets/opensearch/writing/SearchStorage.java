@@ -55,7 +55,6 @@ import tools.jackson.databind.node.ObjectNode;
  */
 public final class SearchStorage
     implements TableStorage, UserTables, SharedStorage, RemovableStorage {
-
   /**
    * The definition of the index for a temporary collection of MongoDB's {@code $out}. Its documents
    * are later copied to the final index, so this overrides any ingest pipeline or {@code _source}
