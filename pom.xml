@@ -537,6 +537,10 @@
                 <!-- Traits and parts have replaced these. RemovedMethods refuses a plugin that overrides one. -->
                 <exclude>dev.millrace.sink.SinkDefaults</exclude>
                 <exclude>dev.millrace.targets.TargetDefaults</exclude>
+                <exclude>dev.millrace.embedded.HandlerSink#collections()</exclude>
+                <exclude>dev.millrace.embedded.HandlerSink#keepsCheckpoint()</exclude>
+                <exclude>dev.millrace.embedded.HandlerSink#needsSnapshotMarkers()</exclude>
+                <exclude>dev.millrace.embedded.HandlerSink#newParcel()</exclude>
                 <exclude>dev.millrace.sink.Sink#keepsCheckpoint()</exclude>
                 <exclude>dev.millrace.sink.Sink#movesRenamed()</exclude>
                 <exclude>dev.millrace.sink.Sink#newParcel()</exclude>
