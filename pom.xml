@@ -614,6 +614,8 @@
                   <!-- Its elements were texts with a mark, and are types now. No guide or example overrides it. -->
                   <excludes combine.children="append">
                     <exclude>dev.millrace.table.TableView#missingValues(dev.millrace.model.Namespace,dev.millrace.model.RawValue)</exclude>
+                    <!-- It has a default, but japicmp does not see that in a method that overrides another new one. -->
+                    <exclude>dev.millrace.writer.TableTarget#traits()</exclude>
                   </excludes>
                   <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
                 </parameter>
