@@ -243,7 +243,7 @@ public record OwnerCheck(Wiring wiring, PipelineConfig pipeline) {
       return Optional.empty();
     }
     try (OwnedTables tables = opened.orElse(null)) {
-      return opened.map(it -> work.apply(it.owners(), it));
+      return Optional.ofNullable(tables).map(it -> work.apply(it.owners(), it));
     }
   }
 
