@@ -9,6 +9,8 @@ import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.MethodModel;
 import java.lang.classfile.constantpool.ClassEntry;
+import java.lang.classfile.constantpool.FieldRefEntry;
+import java.lang.classfile.constantpool.MemberRefEntry;
 import java.lang.classfile.constantpool.PoolEntry;
 import java.lang.classfile.constantpool.Utf8Entry;
 import java.lang.constant.ClassDesc;
@@ -37,7 +39,7 @@ final class PluginClasses {
   private final List<ClassModel> used = new ArrayList<>();
 
   /**
-   * A method that can override one of an interface.
+   * A method that a class of the plugin declares or calls.
    *
    * @param signature with simple names of types, such as {@code Optional tables(String)}
    */
@@ -77,6 +79,56 @@ final class PluginClasses {
                 .anyMatch(name -> isSubtype(name, type)))
         .map(model -> withSupertypes(model).flatMap(PluginClasses::publicMethods).toList())
         .toList();
+  }
+
+  /**
+   * Returns the calls of methods that the plugin expects to find in this interface, or in a subtype
+   * of it that Millrace has. Their owner is the calling class.
+   */
+  List<PublicMethod> callsOf(Class<?> type) {
+    List<PublicMethod> calls = new ArrayList<>();
+    for (ClassModel caller : used) {
+      for (PoolEntry entry : caller.constantPool()) {
+        if (entry instanceof MemberRefEntry call
+            && !(call instanceof FieldRefEntry)
+            && reaches(call, type)) {
+          String name = call.name().stringValue();
+          calls.add(
+              new PublicMethod(
+                  nameOf(caller),
+                  name,
+                  signature(name, MethodTypeDesc.ofDescriptor(call.type().stringValue()))));
+        }
+      }
+    }
+    return calls;
+  }
+
+  private boolean reaches(MemberRefEntry call, Class<?> type) {
+    String owner = call.owner().asInternalName();
+    List<ClassModel> ofPlugin = read(owner).stream().flatMap(this::withSupertypes).toList();
+    boolean isOwnMethod =
+        ofPlugin.stream()
+            .flatMap(it -> it.methods().stream())
+            .anyMatch(it ->
+                it.methodName().equalsString(call.name().stringValue())
+                    && it.methodType().equalsString(call.type().stringValue()));
+    return !isOwnMethod
+        && Stream.concat(Stream.of(owner), ofPlugin.stream().flatMap(PluginClasses::supertypeNames))
+            .anyMatch(it -> isSubtype(it, type));
+  }
+
+  /** Returns the types that Millrace no longer has, although a class extends or implements them. */
+  List<String> missingSupertypes() {
+    return used.stream()
+        .flatMap(PluginClasses::supertypeNames)
+        .filter(it -> it.startsWith(MILLRACE) && !isOfMillrace(it) && read(it).isEmpty())
+        .map(it -> it.replace('/', '.'))
+        .toList();
+  }
+
+  private static String nameOf(ClassModel model) {
+    return model.thisClass().asInternalName().replace('/', '.');
   }
 
   private static boolean isSubtype(String internalName, Class<?> type) {
@@ -132,18 +184,20 @@ final class PluginClasses {
   }
 
   private static Stream<PublicMethod> publicMethods(ClassModel model) {
-    String owner = model.thisClass().asInternalName().replace('/', '.');
     return model.methods().stream()
         .filter(it -> it.flags().has(AccessFlag.PUBLIC) && !it.flags().has(AccessFlag.STATIC))
-        .map(it -> new PublicMethod(owner, it.methodName().stringValue(), signature(it)));
+        .map(it -> new PublicMethod(nameOf(model), it.methodName().stringValue(), signature(it)));
   }
 
   static String signature(MethodModel method) {
-    MethodTypeDesc type = method.methodTypeSymbol();
+    return signature(method.methodName().stringValue(), method.methodTypeSymbol());
+  }
+
+  private static String signature(String name, MethodTypeDesc type) {
     return "%s %s(%s)"
         .formatted(
             type.returnType().displayName(),
-            method.methodName().stringValue(),
+            name,
             type.parameterList().stream().map(ClassDesc::displayName).collect(joining(", ")));
   }
 

@@ -15,9 +15,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Finds the methods of 1.3.0's {@link Target} and {@link Sink} that a plugin overrides, although
- * Millrace no longer calls them. Java would ignore them. Millrace could then delete the rows that
- * the plugin's {@code keepsDropped} was meant to keep.
+ * Finds what a plugin needs of 1.3.0's {@link Target} and {@link Sink}, although Millrace no longer
+ * has it. Java would ignore an override, and Millrace could then delete the rows that the plugin's
+ * {@code keepsDropped} was meant to keep. A call would fail only when the pipeline runs.
  */
 final class RemovedMethods {
   static final Set<String> OF_TARGET =
@@ -94,10 +94,23 @@ final class RemovedMethods {
   private RemovedMethods() {}
 
   /**
-   * Returns each as {@code com.example.Folder.keepsDropped}, sorted; none for a built-in target.
+   * Returns a phrase for each, such as {@code a.Folder overrides keepsDropped}; none for a built-in
+   * target.
    */
-  static List<String> overriddenBy(Target target) {
+  static List<String> neededBy(Target target) {
     PluginClasses plugin = new PluginClasses(target.getClass());
+    Stream<String> overrides =
+        overrides(plugin, target).map(it -> it.owner() + " overrides " + it.name());
+    Stream<String> calls =
+        plugin.callsOf(Target.class).stream()
+            .filter(it -> OF_TARGET.contains(it.signature()))
+            .map(it -> it.owner() + " calls " + it.name());
+    Stream<String> types =
+        plugin.missingSupertypes().stream().map(it -> "a class is derived from " + it);
+    return Stream.of(overrides, calls, types).flatMap(it -> it).distinct().sorted().toList();
+  }
+
+  private static Stream<PublicMethod> overrides(PluginClasses plugin, Target target) {
     Stream<PublicMethod> ofTargets =
         plugin.implementationsOf(Target.class).stream()
             .flatMap(List::stream)
@@ -108,11 +121,7 @@ final class RemovedMethods {
             .filter(methods -> methods.stream().anyMatch(it -> OF_SINK.contains(it.signature())))
             .flatMap(List::stream)
             .filter(it -> isOfSink(it.signature()));
-    return Stream.concat(ofTargets, ofSinks)
-        .map(it -> it.owner() + "." + it.name())
-        .distinct()
-        .sorted()
-        .toList();
+    return Stream.concat(ofTargets, ofSinks);
   }
 
   static boolean isOfSink(String signature) {

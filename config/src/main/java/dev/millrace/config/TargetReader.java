@@ -19,6 +19,9 @@ import java.util.Optional;
 
 /** Reads the target of one pipeline, by the settings that its type declares. */
 final class TargetReader {
+  private static final String CURRENT_PLUGIN =
+      "a target for this version of Millrace. To update a plugin, see docs/guides/upgrade.md#plugins";
+
   private final Section section;
   private final TargetContext pipeline;
 
@@ -77,25 +80,22 @@ final class TargetReader {
   Target read(TargetType type) {
     try {
       Target target = type.configure(section, pipeline);
-      List<String> removed = RemovedMethods.overriddenBy(target);
+      List<String> removed = RemovedMethods.neededBy(target);
       if (removed.isEmpty()) {
         return target;
       }
       section.fault(
           "type",
-          "%s, whose plugin overrides methods that Millrace no longer calls, so that it could delete rows that the plugin keeps: %s"
-              .formatted(type.name(), String.join(", ", removed)),
-          "a plugin that overrides traits() and parts() instead. Build it again, as the upgrade guide describes under Plugins");
+          "%s, whose plugin needs what this version of Millrace no longer has: %s"
+              .formatted(type.name(), String.join("; ", removed)),
+          CURRENT_PLUGIN);
       return new Unreadable();
     } catch (InvalidSettingException reported) {
       return new Unreadable();
     } catch (RuntimeException | LinkageError e) {
       Warning.of("MR-PLUGIN", "the target {} cannot be configured", type.name())
           .log(TargetReader.class, e);
-      section.fault(
-          "type",
-          "%s, which failed: %s".formatted(type.name(), e),
-          "a target for this version of Millrace");
+      section.fault("type", "%s, which failed: %s".formatted(type.name(), e), CURRENT_PLUGIN);
       return new Unreadable();
     } finally {
       // Read every setting, even after an invalid one, so that the user sees all errors at once.

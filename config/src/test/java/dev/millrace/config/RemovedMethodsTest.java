@@ -15,6 +15,10 @@ import java.io.IOException;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.MethodModel;
 import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -23,9 +27,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class RemovedMethodsTest {
+  private static final Path BASELINE =
+      Repository.root().resolve("library/src/api/millrace-core-baseline.jar");
+
   private record Configuring(Target target) implements TargetType {
     @Override
     public String name() {
@@ -56,17 +65,64 @@ class RemovedMethodsTest {
     assertThat(problemsOf(new OldPlugins.Archive()))
         .singleElement()
         .asString()
-        .startsWith("sink.type: found old, whose plugin overrides methods")
+        .startsWith("sink.type: found old, whose plugin needs")
         .contains(
-            ": com.example.OldPlugins$Archive.existingRows, com.example.OldPlugins$Keeping.keepsDropped;");
+            ": com.example.OldPlugins$Archive overrides existingRows; com.example.OldPlugins$Keeping overrides keepsDropped;");
   }
 
   @Test
   void refusesAnOldSinkWithoutOpeningIt() {
-    assertThat(RemovedMethods.overriddenBy(new OldPlugins.WithOwnSink()))
+    assertThat(RemovedMethods.neededBy(new OldPlugins.WithOwnSink()))
         .containsExactly(
-            "com.example.OldPlugins$OldSink.keepsDropped",
-            "com.example.OldPlugins$OldSink.suspended");
+            "com.example.OldPlugins$OldSink overrides keepsDropped",
+            "com.example.OldPlugins$OldSink overrides suspended");
+  }
+
+  @Test
+  void refusesACallOfARemovedMethodAndARemovedInterfaceOfAReleasedBinary(@TempDir Path folder)
+      throws Exception {
+    Path source =
+        Files.writeString(
+            folder.resolve("Old.java"),
+            """
+            package old;
+            import dev.millrace.sink.*;
+            public class Old implements dev.millrace.targets.Target {
+              public String type() { return softDeletes() ? "marking" : "deleting"; }
+              public Sink open(String pipeline) { return (Sink) Buffering.class.cast(null); }
+              interface Buffering extends BufferingSink {}
+            }
+            """);
+    Path removed =
+        Files.writeString(
+            folder.resolve("BufferingSink.java"),
+            "package dev.millrace.sink; public interface BufferingSink {}");
+    assertThat(
+            ToolProvider.getSystemJavaCompiler()
+                .run(
+                    null,
+                    null,
+                    null,
+                    "-proc:none",
+                    "-cp",
+                    BASELINE.toString(),
+                    "-d",
+                    folder.toString(),
+                    source.toString(),
+                    removed.toString()))
+        .isZero();
+    Files.delete(folder.resolve("dev/millrace/sink/BufferingSink.class"));
+
+    try (URLClassLoader loader =
+        new URLClassLoader(new URL[] {folder.toUri().toURL()}, getClass().getClassLoader())) {
+      Target target =
+          loader.loadClass("old.Old").asSubclass(Target.class).getConstructor().newInstance();
+
+      assertThat(RemovedMethods.neededBy(target))
+          .containsExactly(
+              "a class is derived from dev.millrace.sink.BufferingSink",
+              "old.Old calls softDeletes");
+    }
   }
 
   @Test
@@ -83,8 +139,8 @@ class RemovedMethodsTest {
   void acceptsAComponentOfARecordOnlyIfTheTraitsAgree() {
     assertThat(problemsOf(new OldPlugins.WithSetting(true, true))).isEmpty();
     assertThat(problemsOf(new OldPlugins.WithSetting(false, false))).isEmpty();
-    assertThat(RemovedMethods.overriddenBy(new OldPlugins.WithSetting(true, false)))
-        .containsExactly("com.example.OldPlugins$WithSetting.softDeletes");
+    assertThat(RemovedMethods.neededBy(new OldPlugins.WithSetting(true, false)))
+        .containsExactly("com.example.OldPlugins$WithSetting overrides softDeletes");
   }
 
   @Test
@@ -116,9 +172,7 @@ class RemovedMethodsTest {
   /** Returns the methods of an interface in the baseline of the API check, with its defaults. */
   private static List<String> released(String type) throws IOException {
     List<String> signatures = new ArrayList<>();
-    try (ZipFile jar =
-        new ZipFile(
-            Repository.root().resolve("library/src/api/millrace-core-baseline.jar").toFile())) {
+    try (ZipFile jar = new ZipFile(BASELINE.toFile())) {
       for (ZipEntry entry : Collections.list(jar.entries())) {
         if (entry.getName().matches("dev/millrace/" + type + "(Defaults)?\\.class")) {
           for (MethodModel method :
