@@ -76,7 +76,13 @@ public interface Target {
    * @param kind what messages call it, such as {@code stream}
    * @param place equal for two pipelines that write to the same place
    */
-  record Exclusive(String setting, String kind, String place) {}
+  record Exclusive(String setting, String kind, String place) {
+    /** Leaves out the place, which can contain a login. */
+    @Override
+    public String toString() {
+      return "the %s of %s".formatted(kind, setting);
+    }
+  }
 
   /**
    * Why several instances cannot share a target.

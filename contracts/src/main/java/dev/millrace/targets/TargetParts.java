@@ -197,7 +197,7 @@ public final class TargetParts {
 
   /** Also removes {@link #owners}, which would still open the earlier view. */
   public TargetParts withTables(Tables part) {
-    return new TargetParts(parts.without(Owners.class).with(Tables.class, part));
+    return new TargetParts(without(Tables.class).parts.with(Tables.class, part));
   }
 
   public Optional<Owners> owners() {
@@ -284,6 +284,15 @@ public final class TargetParts {
   /** See {@link NameMapping}; empty if the target has none. */
   public Map<String, Set<String>> unusedMappings(Set<Namespace> collections) {
     return nameMapping().map(it -> it.unusedEntries(collections)).orElse(Map.of());
+  }
+
+  /**
+   * Removes an inherited part, such as {@code Tables.class}. That one also takes {@link Owners}
+   * along.
+   */
+  public TargetParts without(Class<?> type) {
+    PartSet others = parts.without(type);
+    return new TargetParts(type == Tables.class ? others.without(Owners.class) : others);
   }
 
   /** The interfaces of the parts that are present. */

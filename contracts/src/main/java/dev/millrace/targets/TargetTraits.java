@@ -20,7 +20,8 @@ import java.util.function.Predicate;
  * @param histories selects the collections of whose documents the target records each state; empty
  *     if there are none. A pipeline with histories prefers post-images
  * @param commitDelay the lag that is normal, because changes wait for the sink's next commit
- * @param exclusive the place that no other pipeline may write to, if there is one
+ * @param exclusive the place that no other pipeline may write to, if there is one. {@code check}
+ *     and {@code remove} open the sink of such a target, which must change nothing
  * @param againstSeveralInstances why several instances of Millrace cannot share the target; empty
  *     if they can
  * @param namedCollections for each setting that refers to collections, the names and patterns in
@@ -68,7 +69,10 @@ public record TargetTraits(
     /** The rows of deleted documents stay, marked as deleted, and so need their last state. */
     SOFT_DELETES,
 
-    /** Rows stay when their collection is dropped. Snapshots then keep them too. */
+    /**
+     * Rows stay when their collection is dropped. Snapshots then keep them too. A target with
+     * tables chooses this and soft deletes in its {@code TableOptions}.
+     */
     KEEPS_DROPPED,
 
     /**

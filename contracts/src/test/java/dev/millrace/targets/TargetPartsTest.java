@@ -27,4 +27,9 @@ class TargetPartsTest {
     assertThat(parts.owners()).isEmpty();
     assertThat(withOwners.owners()).isPresent();
   }
+
+  @Test
+  void withoutItsTablesATargetHasNoViewAtAll() {
+    assertThat(withOwners.without(TargetParts.Tables.class).types()).isEmpty();
+  }
 }

@@ -1,10 +1,12 @@
 package dev.millrace.writer;
 
+import static dev.millrace.targets.TargetTraits.Flag.KEEPS_DROPPED;
 import static dev.millrace.targets.TargetTraits.Flag.SOFT_DELETES;
 
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.internal.Internal;
+import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.owner.OwnedTables;
@@ -90,6 +92,7 @@ public interface TableTarget extends TargetWithTables {
   @Internal
   @Override
   default Sink open(SinkContext context) {
+    requireTraitsOfTables();
     TableStorage storage = openStorage(context);
     return new StorageSink(
         storage, tables().with(context.types()), form(storage), context, positionKeeper());
@@ -102,10 +105,26 @@ public interface TableTarget extends TargetWithTables {
   @Override
   default List<Finding> check(Trial trial) {
     try (TableStorage storage = openStorage(trial.pipeline())) {
+      requireTraitsOfTables();
       calls(storage).existingTables();
       return List.of(Finding.ok(storage.name() + " can be read"));
     } catch (MillraceException e) {
       return List.of(Finding.fault(e.failure()));
+    }
+  }
+
+  /**
+   * The writer deletes rows as {@link #tables()} says. With other traits, it would delete rows that
+   * the engine and {@code verify} take for kept.
+   */
+  private void requireTraitsOfTables() {
+    TargetTraits traits = traits();
+    if (traits.has(KEEPS_DROPPED) != tables().keepOnDrop()
+        || traits.has(SOFT_DELETES) != tables().softDeletes()) {
+      throw Failure.fatal(
+          "MR-CONFIG",
+          "the plugin of target %s could delete rows that it should keep, because its traits() contradict its tables(). It must choose soft deletes and kept rows in tables() alone"
+              .formatted(type()));
     }
   }
 

@@ -26,8 +26,8 @@ import dev.millrace.sink.internal.KeptRows;
  *
  * <p>To <em>announce</em> a marker is to queue it for the target. Its {@code onEmitted} callback
  * runs when it enters a batch. If the marker is omitted to protect kept rows, the callback still
- * runs, after the markers that are already queued. A sink that {@code handlesKeptRows} always gets
- * resets and sweeps, because it obeys a flag in them that forbids removals.
+ * runs, after the markers that are already queued. A sink that {@code HANDLES_KEPT_ROWS} always
+ * gets resets and sweeps, because it obeys a flag in them that forbids removals.
  */
 final class Removals {
   private final KeptRows keptRows;

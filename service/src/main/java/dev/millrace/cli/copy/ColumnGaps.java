@@ -56,12 +56,15 @@ record ColumnGaps(
         && MissingValues.byField(ofTable).equals(MissingValues.byField(ofPipeline));
   }
 
-  /** A count that does not know the cause reports the usual one. */
+  /** A table that does not know the cause reports {@code OTHER_TYPE}. */
   private static boolean hasCause(MissingField ofTable) {
     return ofTable.cause() != Cause.OTHER_TYPE;
   }
 
-  /** Keeps the usual cause only if the pipeline has seen it, because its advice is another type. */
+  /**
+   * {@code OTHER_TYPE} makes Millrace advise another type for the column. So it stays only if the
+   * pipeline has seen that cause, and otherwise becomes {@code UNKNOWN_TYPE}.
+   */
   private static MissingField withKnownCause(
       MissingField ofTable, Map<MissingField, Long> ofPipeline) {
     // The pipeline's count has a placeholder for a name that looks like data.
