@@ -8,7 +8,6 @@ import dev.millrace.sql.ColumnSetup;
 import dev.millrace.sql.Reading;
 import dev.millrace.sql.SqlSink;
 import dev.millrace.sql.database.Database;
-import dev.millrace.sql.database.StatementQueue;
 import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.Target;
 import dev.millrace.targets.TargetParts;
@@ -19,6 +18,7 @@ import dev.millrace.testing.faults.HeldBatchContractTest;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.sql.Connection;
 import java.util.Collection;
 import java.util.Optional;
 import org.bson.BsonDocument;
@@ -98,7 +98,7 @@ class PostgresHeldBatchTest extends HeldBatchContractTest {
       return connection ->
           batch.on(
               around(
-                  StatementQueue.Owner.class,
+                  Connection.class,
                   connection,
                   (method, arguments) -> trigger.next(method.getName())));
     }

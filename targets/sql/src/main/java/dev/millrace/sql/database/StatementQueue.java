@@ -17,10 +17,6 @@ import org.jspecify.annotations.Nullable;
  * <p>At all other times, and for a database without a network, each statement runs at once.
  */
 public interface StatementQueue {
-  /** A connection that sends the queued statements before any other. */
-  interface Owner extends Connection {
-    StatementQueue queue();
-  }
 
   /** Takes one row of a result. */
   @FunctionalInterface
@@ -48,8 +44,16 @@ public interface StatementQueue {
     times.add(collection, System.nanoTime() - began);
   }
 
+  /** Returns the queue that the connection wraps, or else one that runs each statement at once. */
   static StatementQueue of(Connection connection) {
-    return connection instanceof Owner owner ? owner.queue() : immediate(connection);
+    try {
+      return connection.isWrapperFor(StatementQueue.class)
+          ? connection.unwrap(StatementQueue.class)
+          : immediate(connection);
+    } catch (SQLException closed) {
+      // Only a driver's own connection throws here. Its first statement reports the error.
+      return immediate(connection);
+    }
   }
 
   /** Returns a queue that never holds a statement back. */
@@ -64,6 +68,9 @@ public interface StatementQueue {
   default void prepend(String sql) throws SQLException {
     add(sql);
   }
+
+  /** Ends the statements of the connections that read ahead for this one, if there are any. */
+  default void cancelOwnReads() {}
 
   /** Adds the statement once for each list of parameters. */
   void addAll(String sql, List<@Nullable Object[]> parameters) throws SQLException;

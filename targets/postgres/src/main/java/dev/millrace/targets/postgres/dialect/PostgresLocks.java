@@ -4,7 +4,6 @@ import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.database.SqlLocks;
 import dev.millrace.sql.database.StatementQueue;
 import dev.millrace.targets.postgres.connection.StalledSessions;
-import dev.millrace.targets.postgres.transaction.PipelinedStatements;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -80,9 +79,7 @@ final class PostgresLocks implements SqlLocks {
 
   @Override
   public void cancelOwnReads(Connection connection) {
-    if (StatementQueue.of(connection) instanceof PipelinedStatements main) {
-      main.cancelOwnReads();
-    }
+    StatementQueue.of(connection).cancelOwnReads();
   }
 
   @Override

@@ -47,8 +47,8 @@ public final class PipelinedStatements implements StatementQueue {
   private final Runnable cancelOwnReads;
 
   /**
-   * A proxy of {@code driver}. Its interface {@code Owner} adds the method {@code queue()}, by
-   * which code that has only the connection finds this object.
+   * A proxy of {@code driver}. Code that has only the connection finds this object with {@code
+   * unwrap}.
    */
   private final Connection connection;
 
@@ -101,8 +101,8 @@ public final class PipelinedStatements implements StatementQueue {
     this.connection =
         (Connection)
             Proxy.newProxyInstance(
-                Owner.class.getClassLoader(),
-                new Class<?>[] {Owner.class},
+                PipelinedStatements.class.getClassLoader(),
+                new Class<?>[] {Connection.class},
                 (proxy, method, arguments) -> call(method, arguments));
     this.immediate = StatementQueue.immediate(connection);
     // Queue statements only if an error makes the server skip the later ones. The JDBC URL can set
@@ -120,7 +120,7 @@ public final class PipelinedStatements implements StatementQueue {
     return connection;
   }
 
-  /** Ends the statements of the connections that read ahead for this one. */
+  @Override
   public void cancelOwnReads() {
     cancelOwnReads.run();
   }
@@ -133,7 +133,10 @@ public final class PipelinedStatements implements StatementQueue {
 
   /** Handles each method call on the proxy {@code connection}. */
   private @Nullable Object call(Method method, @Nullable Object[] arguments) throws Throwable {
-    if (method.getName().equals("queue")) {
+    if (method.getName().equals("isWrapperFor") && StatementQueue.class.equals(arguments[0])) {
+      return true;
+    }
+    if (method.getName().equals("unwrap") && StatementQueue.class.equals(arguments[0])) {
       return this;
     }
     if (method.getName().equals("unwrap") && SideConnections.class.equals(arguments[0])) {
