@@ -38,7 +38,6 @@ import dev.millrace.sql.catalog.ForeignKeyCatalog;
 import dev.millrace.sql.catalog.PostponedWork;
 import dev.millrace.sql.database.Database;
 import dev.millrace.sql.database.ReadAhead;
-import dev.millrace.sql.database.TrialDatabase;
 import dev.millrace.sql.state.CommitTable;
 import dev.millrace.sql.state.DeadLetters;
 import dev.millrace.sql.state.FreshnessTable;
@@ -158,8 +157,7 @@ public final class SqlSink extends TableWriter implements TableConstraints, Colu
     this.deadLetterStore = new SqlDeadLetterStore(database, pipeline);
     this.recovery = new Recovery(database.dialect(), context.escalation());
     this.rowSteps = new RowSteps(database, deadLetters, recovery, config.misfits());
-    this.suspended =
-        new SuspendedTables(database.dialect(), pipeline, database instanceof TrialDatabase);
+    this.suspended = new SuspendedTables(database.dialect(), pipeline, database.isTrial());
     this.freshness =
         new FreshnessTable(database.dialect(), pipeline, suspended, InstantSource.system());
     this.state = new StateTable(database.dialect(), pipeline);
@@ -216,8 +214,7 @@ public final class SqlSink extends TableWriter implements TableConstraints, Colu
             .run(connection, term, stored);
     form = form(start.layout());
     catalog = Optional.of(start.tables());
-    // A TrialDatabase serves `millrace check`, and rolls back all writes at the end.
-    if (!(database instanceof TrialDatabase)) {
+    if (!database.isTrial()) {
       postponed =
           Optional.of(new PostponedWork(database, state, owners, start.tables(), start.layout()));
       freshness.streamsTo(start.owners().followed());

@@ -14,7 +14,6 @@ import dev.millrace.sql.database.EarlyWrites;
 import dev.millrace.sql.database.SkippedWrites;
 import dev.millrace.sql.database.StatementQueue;
 import dev.millrace.sql.database.TableError;
-import dev.millrace.sql.database.TrialDatabase;
 import dev.millrace.sql.state.FreshnessTable;
 import dev.millrace.sql.state.SqlOwnerStore;
 import dev.millrace.sql.state.StateTable;
@@ -176,8 +175,7 @@ public final class BatchWrite {
     BatchTransaction transaction =
         new BatchTransaction(parts, connection, link.checkpoint(), savepoints, toSuspend);
     StatementQueue queue = StatementQueue.of(connection);
-    boolean isQueued =
-        savepoints == Savepoints.NONE && queue.canHold() && !(database instanceof TrialDatabase);
+    boolean isQueued = savepoints == Savepoints.NONE && queue.canHold() && !database.isTrial();
     // Only the first attempt queues the checkpoint's update together with the rows. Later attempts
     // run it separately, so that an error of that update is not blamed on a collection's table.
     boolean queuesCheckpoint = isQueued && isFirstAttempt;

@@ -79,6 +79,11 @@ public interface Database extends AutoCloseable {
     return false;
   }
 
+  /** Whether it serves {@code millrace check}, and rolls back all writes at the end. */
+  default boolean isTrial() {
+    return false;
+  }
+
   /**
    * Whether a slow transaction is still advancing. If so, the caller should wait, because
    * reconnecting would only start the same work again. Always true for a database in a local file.

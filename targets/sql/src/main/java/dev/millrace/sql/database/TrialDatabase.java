@@ -58,6 +58,11 @@ public final class TrialDatabase implements Database {
   }
 
   @Override
+  public boolean isTrial() {
+    return true;
+  }
+
+  @Override
   public String name() {
     return database.name();
   }
