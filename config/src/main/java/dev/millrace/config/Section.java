@@ -172,6 +172,11 @@ final class Section implements Settings {
     problems.add(path(key), found, expected);
   }
 
+  /** Whether any error was found so far, here or in another section. */
+  boolean hasErrorsInFile() {
+    return !problems.found().isEmpty();
+  }
+
   @Override
   public void ignored(String key, IgnoredSetting why) {
     if (node != null && node.has(key)) {

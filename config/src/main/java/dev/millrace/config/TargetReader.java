@@ -82,7 +82,7 @@ final class TargetReader {
       Target target = type.configure(section, pipeline);
       List<String> removed = RemovedMethods.neededBy(target);
       if (removed.isEmpty()) {
-        return target;
+        return withTraits(target);
       }
       section.fault(
           "type",
@@ -101,6 +101,22 @@ final class TargetReader {
       // Read every setting, even after an invalid one, so that the user sees all errors at once.
       List<Setting<?>> all = type.settings();
       all.forEach(section::find);
+    }
+  }
+
+  /**
+   * The traits depend on all settings, so a target whose settings have errors may fail to compute
+   * them.
+   */
+  private Target withTraits(Target target) {
+    try {
+      target.traits();
+      return target;
+    } catch (RuntimeException e) {
+      if (section.hasErrorsInFile()) {
+        return new Unreadable();
+      }
+      throw e;
     }
   }
 }
