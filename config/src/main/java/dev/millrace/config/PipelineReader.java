@@ -20,6 +20,7 @@ import dev.millrace.source.Views;
 import dev.millrace.source.mongo.MongoUri;
 import dev.millrace.targets.Target;
 import dev.millrace.targets.TargetContext;
+import dev.millrace.targets.TargetTraits;
 import dev.millrace.targets.TargetTypes;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,16 +57,15 @@ final class PipelineReader {
             written.privateFields(),
             !written.views().isNone());
     Target target = new TargetReader(section.section("sink"), context).read();
-    SourceConfig source = target.traits().has(NEEDS_DOCUMENTS) ? written.withDocuments() : written;
+    TargetTraits traits = target.traits();
+    SourceConfig source = traits.has(NEEDS_DOCUMENTS) ? written.withDocuments() : written;
     if (!section.has("sink")) {
       section.fault("sink", "nothing", "a mapping with the key type: " + TargetTypes.expected());
     }
     CheckpointConfig checkpoint = checkpoint(source, target);
     LimitsConfig limits = limits(section.section("limits"));
     CopyPlan copy = new CopyReader(section).read();
-    if (target.traits().has(APPLIES_UPDATES)
-        && copy.isOn()
-        && source.fullDocument() == FullDocument.DELTA) {
+    if (traits.has(APPLIES_UPDATES) && copy.isOn() && source.fullDocument() == FullDocument.DELTA) {
       section.fault(
           "source.full_document",
           "delta together with a snapshot",
@@ -83,7 +83,7 @@ final class PipelineReader {
           "a filter without the operation delete",
           "delete in this list (when a document no longer matches the filter, Millrace deletes it from the target)");
     }
-    if (target.traits().has(TAKES_ONE_COLLECTION) && !source.followsOneCollection()) {
+    if (traits.has(TAKES_ONE_COLLECTION) && !source.followsOneCollection()) {
       section.fault(
           "sink.table",
           "one table for several collections",

@@ -81,13 +81,13 @@ public record SinkTraits(Set<Flag> flags, Duration batchInterval) {
   }
 
   public SinkTraits with(Flag... further) {
-    return withIf(true, further);
+    Set<Flag> all = new HashSet<>(flags);
+    all.addAll(List.of(further));
+    return new SinkTraits(all, batchInterval);
   }
 
   public SinkTraits withIf(boolean condition, Flag... further) {
-    Set<Flag> all = new HashSet<>(flags);
-    all.addAll(List.of(further));
-    return condition ? new SinkTraits(all, batchInterval) : this;
+    return condition ? with(further) : this;
   }
 
   public SinkTraits withBatchInterval(Duration interval) {

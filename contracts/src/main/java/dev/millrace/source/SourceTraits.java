@@ -26,7 +26,9 @@ public record SourceTraits(
 
   /** Something that is true of a source. */
   public enum Flag {
-    /** Its batches have rows of views instead of events. */
+    /**
+     * The source follows views, so its batches contain their changed rows, and no change events.
+     */
     OF_VIEWS,
 
     /**

@@ -110,7 +110,7 @@ public record ColumnOptions(
     if (settings.get(DOCUMENT) == Content.WHOLE) {
       return options;
     }
-    if (options.chosen().equals(NONE.chosen())) {
+    if (!options.allowsColumns()) {
       settings.fault(
           DOCUMENT,
           "rest, with `columns: none`",

@@ -24,7 +24,6 @@ public record SinkOpener(
     return new SinkOpener(target, beforeOpen, unchecked);
   }
 
-  /** Runs the check, and opens a sink with new connections. */
   public Sink open(SinkContext context) {
     check.run();
     return unchecked.apply(context);

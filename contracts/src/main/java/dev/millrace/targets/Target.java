@@ -77,7 +77,7 @@ public interface Target {
    * @param place equal for two pipelines that write to the same place
    */
   record Exclusive(String setting, String kind, String place) {
-    /** Leaves out the place, which can contain a login. */
+    /** Omits {@code place}, because the URLs of NATS in it can contain a password. */
     @Override
     public String toString() {
       return "the %s of %s".formatted(kind, setting);

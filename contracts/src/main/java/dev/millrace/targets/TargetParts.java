@@ -51,7 +51,7 @@ public final class TargetParts {
     AdoptingStore open(String pipeline);
   }
 
-  /** Opens the dead letters of a pipeline, which users list and replay. */
+  /** Serves {@code millrace deadletters}, and works while the pipeline is stopped. */
   @FunctionalInterface
   public interface DeadLetters {
     DeadLetterStore open(String pipeline);
@@ -71,7 +71,7 @@ public final class TargetParts {
     OwnedTables open(String pipeline);
   }
 
-  /** Opens the migration of {@code millrace tables upgrade}, which adds and retypes columns. */
+  /** Serves {@code millrace tables upgrade}, which adds columns and changes their types. */
   @FunctionalInterface
   public interface Upgrades {
     /**

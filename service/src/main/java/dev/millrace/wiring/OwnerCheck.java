@@ -219,7 +219,7 @@ public record OwnerCheck(Wiring wiring, PipelineConfig pipeline) {
     return handovers;
   }
 
-  /** Throws if a target that only one pipeline may write to is another pipeline's. */
+  /** Throws if another pipeline already uses the stream or the state topic of this one. */
   public void refuseOtherPipeline() {
     PipelineIdentity self =
         new PipelineIdentity(

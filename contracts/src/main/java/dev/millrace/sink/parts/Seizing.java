@@ -3,7 +3,7 @@ package dev.millrace.sink.parts;
 import dev.millrace.model.Namespace;
 import java.util.Set;
 
-/** The part of a sink that keeps pipelines apart without a record of each table's owner. */
+/** The part of a sink that keeps pipelines apart without an {@code OwnerStore}. */
 @FunctionalInterface
 public interface Seizing {
   /**

@@ -31,7 +31,6 @@ import dev.millrace.sql.table.DeclaredTables;
 import dev.millrace.sql.table.TableRows;
 import dev.millrace.sql.table.TypedTables;
 import dev.millrace.table.CellReader;
-import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.Row;
 import dev.millrace.table.RowFields;
 import dev.millrace.table.RowVersion;
@@ -178,7 +177,7 @@ public final class SqlTableUpgrade implements TableUpgrade {
     // With `columns: none`, apply the renames without adding columns for fields.
     boolean onlyRenames =
         !renames.isEmpty()
-            && config.columns().chosen().equals(ColumnOptions.NONE.chosen())
+            && !config.columns().allowsColumns()
             && !database.read("reading tables in", state::layout).hasColumns();
     return onlyRenames
         ? renames

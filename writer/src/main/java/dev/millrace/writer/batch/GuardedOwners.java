@@ -43,7 +43,7 @@ public final class GuardedOwners implements Owning {
     guard = next;
   }
 
-  /** Returns the guard that admits the steps of each batch. */
+  /** Until {@link #guardWith} is called, this guard lets the sink write to every table. */
   public TableGuard guard() {
     return guard;
   }

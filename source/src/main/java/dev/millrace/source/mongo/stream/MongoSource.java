@@ -67,6 +67,7 @@ public final class MongoSource implements Source, MemoryLimits {
   private final ServerFacts facts;
   private final RequestTimes times;
   private final String fingerprint;
+  private final SourceTraits traits;
   private final Position opened;
   private final Landmarks landmarks;
 
@@ -91,6 +92,8 @@ public final class MongoSource implements Source, MemoryLimits {
     Scope scope = context.options.scope();
     this.options = context.options;
     this.fingerprint = context.options.fingerprint();
+    SourceTraits usual = SourceTraits.USUAL.withPrivateFields(options.privateFingerprints());
+    this.traits = facts.isSharded() ? usual : usual.withIdleDelay(Duration.ZERO);
     String databaseName = scope.database() == null ? "admin" : scope.database();
     SecondaryStream secondary =
         options.secondaries().serveStream()
@@ -253,8 +256,7 @@ public final class MongoSource implements Source, MemoryLimits {
 
   @Override
   public SourceTraits traits() {
-    SourceTraits traits = SourceTraits.USUAL.withPrivateFields(options.privateFingerprints());
-    return facts.isSharded() ? traits : traits.withIdleDelay(Duration.ZERO);
+    return traits;
   }
 
   @Override

@@ -102,7 +102,7 @@ public record NatsTarget(
 
   @Override
   public Sink open(String pipeline) {
-    return open(SinkContext.of(pipeline));
+    return JetStreamSink.open(this, pipeline);
   }
 
   @Override

@@ -15,7 +15,10 @@ public interface ColumnValues extends ColumnStorage {
   /** Returns the SQL type that Millrace gives such a column, as in {@code CREATE TABLE}. */
   String definition(ColumnType type);
 
-  /** Returns the SQL type for this number, in a database that has several types for numbers. */
+  /**
+   * Returns the SQL type of a new number column that must hold this value. SQLite overrides it,
+   * because it declares whole numbers and fractions differently.
+   */
   default String numberDefinition(Object number) {
     return definition(ColumnType.NUMBER);
   }
