@@ -70,7 +70,7 @@ public enum ColumnType {
 
   /**
    * Converts a cell's value for a column of this type. A text column accepts every type except
-   * binary data and JSON. A JSON column accepts every type. Text is never parsed as another type.
+   * binary data and JSON. A JSON column accepts every type. This method parses no text.
    *
    * @return null if the value does not fit
    */

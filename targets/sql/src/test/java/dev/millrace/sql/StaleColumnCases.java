@@ -66,7 +66,7 @@ public abstract class StaleColumnCases extends ColumnFixture {
   @Test
   void namesColumnsWhoseConfiguredTypesDoNotFit() {
     open(settings("{types: {placed_on: 'timestamp', price: 'number'}}"));
-    deliver(order("{_id: 1, placed_on: '2024-05-06T07:08:09Z', price: '12.50'}"));
+    deliver(order("{_id: 1, placed_on: '06/05/2024', price: '12.50 EUR'}"));
 
     assertThat(warnings("MISMATCH"))
         .contains("column placed_on", "column price")

@@ -100,6 +100,14 @@ public abstract class TypedSuite {
   }
 
   @Nested
+  class TextValues extends TextValueCases {
+    @Override
+    protected FreshDatabase place() {
+      return TypedSuite.this.place();
+    }
+  }
+
+  @Nested
   class Upgrade extends TableUpgradeCases {
     @Override
     protected FreshDatabase place() {

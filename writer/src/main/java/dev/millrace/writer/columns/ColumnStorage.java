@@ -15,6 +15,14 @@ public interface ColumnStorage {
   @Nullable Object stored(FieldColumn column, Object value);
 
   /**
+   * As {@link #stored}, for a result of {@link TextValues#read}. Text never widens a column, so a
+   * target with several types for numbers returns null unless the present type holds the value.
+   */
+  default @Nullable Object storedFromText(FieldColumn column, Object value) {
+    return stored(column, value);
+  }
+
+  /**
    * Normalizes a stored value for comparison: values that the target treats as equal give the same
    * result.
    */

@@ -162,7 +162,11 @@ public final class DocumentCells {
     try {
       return switch (type) {
         case NUMBER -> NOT_FINITE.contains(text) ? new BsonDouble(Double.parseDouble(text)) : null;
-        case TIMESTAMP -> new BsonDateTime(Instant.parse(text).toEpochMilli());
+        case TIMESTAMP -> {
+          // A finer time than BSON's was text, and its column keeps the microseconds.
+          Instant time = Instant.parse(text);
+          yield time.getNano() % 1_000_000 == 0 ? new BsonDateTime(time.toEpochMilli()) : null;
+        }
         case UUID -> new BsonBinary(UUID.fromString(text));
         case BINARY -> new BsonBinary(Base64.getDecoder().decode(text));
         case TEXT, OBJECT_ID, BOOLEAN, JSON -> null;

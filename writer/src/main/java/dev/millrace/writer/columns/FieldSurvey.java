@@ -51,8 +51,13 @@ final class FieldSurvey {
    */
   private static final int FEW_RANDOM_KEYS = 2;
 
+  /**
+   * A field of whole numbers becomes text if more than one in this many of its values is a code. A
+   * few bad values must not turn a quantity into text.
+   */
+  private static final int CODES_ONE_IN = 20;
+
   private final Map<String, Field> byPath = new HashMap<>();
-  private final Map<String, Object> fractions = new HashMap<>();
 
   /** Stands for the document itself. It is also the head of the linked list of all fields. */
   private final Field root = new Field("");
@@ -84,16 +89,23 @@ final class FieldSurvey {
         previous.next = field;
       }
       field.add(cell, weight);
-      // A cell holds a double or a decimal as a String.
-      if (cell.type() == ColumnType.NUMBER && cell.value() instanceof String fraction) {
-        fractions.putIfAbsent(cell.field(), fraction);
-      }
       previous = field;
     }
   }
 
-  /** Returns, for each field with doubles or decimals, one such value as an example. */
+  /**
+   * Returns, for each field with doubles or decimals, one such value as an example. Text counts
+   * only in a field without numbers, which gets a number column if a setting asks for one.
+   */
   Map<String, Object> fractions() {
+    Map<String, Object> fractions = new HashMap<>();
+    byPath.forEach((path, field) -> {
+      Object example =
+          field.countsByType.containsKey(ColumnType.NUMBER) ? field.fraction : field.fractionInText;
+      if (example != null) {
+        fractions.put(path, example);
+      }
+    });
     return fractions;
   }
 
@@ -151,6 +163,15 @@ final class FieldSurvey {
 
     private boolean hasNulls;
 
+    /** One of the field's doubles or decimals. */
+    private @Nullable Object fraction;
+
+    /** One of the field's texts that read as numbers with a fraction. */
+    private @Nullable Object fractionInText;
+
+    /** How often the field was text that has a digit and is no number, such as a postcode. */
+    private long codes;
+
     /** How often the field had a value that was neither null nor a flattened object. */
     private long valueCount;
 
@@ -177,6 +198,25 @@ final class FieldSurvey {
       if (!(cell.value() instanceof Utf8Text text && text.bytes().length == 0)) {
         countsByType.merge(cell.type(), (long) weight, Long::sum);
       }
+      if (cell.type() == ColumnType.NUMBER && !(cell.value() instanceof Long)) {
+        fraction = fraction == null ? cell.value() : fraction;
+      } else if (cell.value() instanceof Utf8Text text && hasDigit(text)) {
+        Object number = TextValues.read(cell, ColumnType.NUMBER);
+        if (number == null) {
+          codes += weight;
+        } else if (fractionInText == null && !(number instanceof Long)) {
+          fractionInText = number;
+        }
+      }
+    }
+
+    private static boolean hasDigit(Utf8Text text) {
+      for (byte each : text.bytes()) {
+        if (each >= '0' && each <= '9') {
+          return true;
+        }
+      }
+      return false;
     }
 
     String path() {
@@ -202,8 +242,16 @@ final class FieldSurvey {
       return !inner.isEmpty();
     }
 
-    /** Returns the most frequent type. A tie goes to JSON, then text, which accept more values. */
+    /** Returns the most frequent type, but text for whole numbers among many codes. */
     ColumnType type() {
+      ColumnType type = mostFrequentType();
+      return type == ColumnType.NUMBER && fraction == null && codes * CODES_ONE_IN > valueCount
+          ? ColumnType.TEXT
+          : type;
+    }
+
+    /** A tie goes to JSON, then text, which accept more values. */
+    private ColumnType mostFrequentType() {
       return countsByType.keySet().stream()
           .max(
               Comparator.<ColumnType>comparingLong(type -> countsByType.getOrDefault(type, 0L))

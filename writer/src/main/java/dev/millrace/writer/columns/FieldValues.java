@@ -250,6 +250,13 @@ public final class FieldValues {
     }
     ColumnType type = column.type();
     Object value = type.fitted(cell);
+    if (value == null && TextValues.areReadBy(column)) {
+      Object read = TextValues.read(cell, type);
+      Object fromText = read == null ? null : storage.storedFromText(column, read);
+      if (fromText != null) {
+        return fromText;
+      }
+    }
     Object stored = value == null ? null : storage.stored(column, value);
     if (stored == null && type.accepts(cell.type())) {
       problems.add(new NotStorable(column));

@@ -75,6 +75,22 @@ class ColumnsTest extends LakeFixture {
   }
 
   @Test
+  void readsNumbersAndTimesFromTextWithoutWideningAColumn() {
+    start("");
+    commit(put("{_id: 1, n: 1, at: {$date: 0}}"));
+    commit(
+        put("{_id: 2, n: '2.0', at: '2026-05-01T10:30:00.123456+02:00'}"),
+        put("{_id: 3, n: '2.5', at: '2026-05'}"));
+
+    assertThat(lake.column("orders", "n")).containsExactly(1L, 2L, null);
+    assertThat(lake.column("orders", "at"))
+        .hasToString("[1970-01-01T00:00Z, 2026-05-01T08:30:00.123456Z, null]");
+
+    commit(put("{_id: 4, n: 0.5}"));
+    assertThat(lake.column("orders", "n")).containsExactly(1.0, 2.0, 2.5, 0.5);
+  }
+
+  @Test
   void roundsNoNumber() {
     start("layout: {orders: {numbers: {n: long, x: double, d: 'decimal(38, 9)'}}}");
     commit(put("{_id: 1, n: 1, x: 0.5, d: {$numberDecimal: '1.5'}}"));

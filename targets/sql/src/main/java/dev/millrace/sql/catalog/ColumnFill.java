@@ -77,7 +77,8 @@ final class ColumnFill {
             && !options.rules().of(owner.namespace()).history();
     this.documents = documents;
     this.columns = columns;
-    this.values = new FieldValues(dialect.columnValues(), columns);
+    this.values =
+        new FieldValues(dialect.columnValues().storageOf(connection, owner.table()), columns);
     this.newlyPrivate =
         new PrivateColumns(
                 dialect,

@@ -5,6 +5,7 @@ import dev.millrace.writer.columns.ColumnStorage;
 import dev.millrace.writer.columns.FieldColumn;
 import dev.millrace.writer.columns.internal.types.Conversion;
 import dev.millrace.writer.columns.internal.types.UserType;
+import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Optional;
@@ -99,6 +100,14 @@ public interface ColumnValues extends ColumnStorage {
   @Override
   default @Nullable Object stored(FieldColumn column, Object value) {
     return stored(column.type(), value);
+  }
+
+  /**
+   * Returns the storage for writing to one table. SQLite overrides it, because the declaration of a
+   * number column decides which text it holds.
+   */
+  default ColumnStorage storageOf(Connection connection, String table) {
+    return this;
   }
 
   /** Returns the SQL placeholder for a value of this column. JSON is bound as text. */

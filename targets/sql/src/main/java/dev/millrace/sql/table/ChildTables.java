@@ -319,7 +319,9 @@ public final class ChildTables implements RelatedRows {
     private void reloadColumns() throws SQLException {
       table = review.open(namespace, name, path + ".");
       columns = table.present();
-      values = new FieldValues(dialect.columnValues(), columns, table.waiting());
+      values =
+          new FieldValues(
+              dialect.columnValues().storageOf(connection, name), columns, table.waiting());
     }
 
     KeyRanges ranges() {

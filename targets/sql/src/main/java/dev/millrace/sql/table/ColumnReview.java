@@ -19,6 +19,7 @@ import dev.millrace.writer.columns.FieldValues;
 import dev.millrace.writer.columns.TableColumns;
 import dev.millrace.writer.columns.TableShape;
 import dev.millrace.writer.columns.TextIds;
+import dev.millrace.writer.columns.TextValues;
 import dev.millrace.writer.columns.ValuesAsText;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -263,6 +264,8 @@ public final class ColumnReview {
     for (FieldColumn column : columns) {
       plan.found().getOrDefault(column.field(), Set.of()).stream()
           .filter(type -> type != column.type() && !column.isDeclared())
+          // Text may be a number or a time. The row that has another text causes the warning.
+          .filter(type -> type != ColumnType.TEXT || !TextValues.areReadBy(column))
           .forEach(type -> otherType(table, column, type));
       if (column.field().equals(FieldRules.ID) && !ColumnType.TEXT.accepts(column.type())) {
         table

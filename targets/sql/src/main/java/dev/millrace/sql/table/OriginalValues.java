@@ -7,6 +7,7 @@ import dev.millrace.table.RowFields;
 import dev.millrace.writer.columns.DocumentCells;
 import dev.millrace.writer.columns.FieldColumn;
 import dev.millrace.writer.columns.TableShape;
+import dev.millrace.writer.columns.TextValues;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,7 +21,7 @@ import java.util.stream.Stream;
 /**
  * Takes values from a row's document when the row is copied to another table. A copy needs this for
  * a field that is converted in one of the tables: its column can lack the value, or have rounded
- * it.
+ * it. A number or time column also lacks the spelling of a text that it has read.
  */
 public final class OriginalValues {
   private final Namespace namespace;
@@ -39,8 +40,15 @@ public final class OriginalValues {
 
   /** Returns the fields whose values must come from the documents. */
   static Set<String> fields(TableShape from, TableShape to) {
-    return Stream.concat(columns(from), columns(to))
-        .filter(FieldColumn::isUsers)
+    Set<String> acceptingText =
+        columns(to)
+            .filter(it -> it.type().accepts(ColumnType.TEXT))
+            .map(FieldColumn::field)
+            .collect(Collectors.toSet());
+    return Stream.concat(
+            Stream.concat(columns(from), columns(to)).filter(FieldColumn::isUsers),
+            columns(from)
+                .filter(it -> TextValues.areReadBy(it) && acceptingText.contains(it.field())))
         .map(FieldColumn::field)
         .collect(Collectors.toSet());
   }

@@ -1,10 +1,10 @@
 package dev.millrace.targets.sqlite;
 
-import dev.millrace.sql.database.CellValues;
-import dev.millrace.sql.database.IsoTimes;
 import dev.millrace.table.Cell;
 import dev.millrace.table.ColumnType;
+import dev.millrace.writer.columns.internal.types.CellValues;
 import dev.millrace.writer.columns.internal.types.Conversion;
+import dev.millrace.writer.columns.internal.types.IsoTimes;
 import java.math.BigDecimal;
 import java.time.LocalDateTime;
 import java.time.temporal.ChronoUnit;

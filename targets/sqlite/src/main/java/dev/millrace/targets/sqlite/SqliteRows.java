@@ -67,7 +67,7 @@ final class SqliteRows implements RowWriter {
     this.table = SqliteDialect.quote(shape.name());
     this.softDeletes = shape.softDeletes();
     this.fields = shape.fields();
-    this.values = shape.newValues(SqliteValues.INSTANCE);
+    this.values = shape.newValues(new SqliteTableValues(connection, name));
     this.rest = new RestWriter(SqliteValues.INSTANCE, shape);
     this.upsertSql = upsertSql(shape);
     this.upsert = connection.prepareStatement(upsertSql);

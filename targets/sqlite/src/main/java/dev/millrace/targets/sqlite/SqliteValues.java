@@ -4,14 +4,24 @@ import dev.millrace.sql.database.ColumnDefinition;
 import dev.millrace.sql.database.ColumnValues;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.Utf8Text;
+import dev.millrace.table.internal.ExactValue;
+import dev.millrace.writer.columns.ColumnStorage;
 import dev.millrace.writer.columns.FieldColumn;
 import dev.millrace.writer.columns.TableShape;
+import dev.millrace.writer.columns.internal.types.CellValues;
 import dev.millrace.writer.columns.internal.types.Conversion;
+import dev.millrace.writer.columns.internal.types.IsoTimes;
+import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Pattern;
@@ -99,6 +109,36 @@ enum SqliteValues implements ColumnValues {
       case TEXT, OBJECT_ID -> value instanceof Utf8Text ? value : value.toString();
       case UUID, BINARY -> value;
     };
+  }
+
+  /** Accepts what the widest declaration holds. A text is not rounded, as a decimal would be. */
+  @Override
+  public @Nullable Object storedFromText(FieldColumn column, Object value) {
+    return switch (value instanceof ExactValue exact ? exact.value() : value) {
+      case BigDecimal number -> exactly(number);
+      case Instant time ->
+          stored(
+              ColumnType.TIMESTAMP,
+              IsoTimes.format(
+                  LocalDateTime.ofInstant(time, ZoneOffset.UTC).truncatedTo(ChronoUnit.MILLIS)));
+      default -> value;
+    };
+  }
+
+  private static @Nullable Object exactly(BigDecimal number) {
+    Long whole = CellValues.whole(number);
+    if (whole != null) {
+      return whole;
+    }
+    double nearest = number.doubleValue();
+    return Double.isFinite(nearest) && BigDecimal.valueOf(nearest).compareTo(number) == 0
+        ? nearest
+        : null;
+  }
+
+  @Override
+  public ColumnStorage storageOf(Connection connection, String table) {
+    return new SqliteTableValues(connection, table);
   }
 
   /**

@@ -4,6 +4,7 @@ import static dev.millrace.sql.ColumnSetup.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.json.JsonBuffer;
+import dev.millrace.model.Change;
 import dev.millrace.model.RawValue;
 import dev.millrace.sql.ColumnFixture;
 import dev.millrace.table.TableOptions;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.bson.BsonDocument;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,6 +25,33 @@ class SqliteNumbersTest extends ColumnFixture {
   @Override
   protected SqliteFolder place() {
     return new SqliteFolder(folder);
+  }
+
+  @Test
+  void holdsTextOnlyInADeclarationThatIsWideEnough() {
+    open(settings("{child_tables: ['items']}"));
+    deliver(number(1, "1"));
+    deliver(number(2, "'2.00'"), number(3, "'2.5'"), number(4, "'9007199254740993'"));
+    assertNumbers("INTEGER", "1", "2");
+
+    deliver(number(5, "0.5"));
+    deliver(number(6, "'2.5'"), number(7, "'9007199254740993'"));
+    deliver(number(8, "'0.1000000000000000000001'"));
+    assertNumbers("REAL", "0.5", "1.0", "2.0", "2.5");
+  }
+
+  private Change number(int id, String value) {
+    return order("{_id: %d, n: %2$s, items: [{n: %2$s}]}".formatted(id, value));
+  }
+
+  private void assertNumbers(String declaration, String... numbers) {
+    for (String table : List.of("orders", "orders__items")) {
+      assertThat(
+              lines("SELECT type FROM pragma_table_info('%s') WHERE name = 'n'".formatted(table)))
+          .containsExactly(declaration);
+      assertThat(lines("SELECT n FROM %s WHERE _mismatches IS NULL ORDER BY n".formatted(table)))
+          .containsExactly(numbers);
+    }
   }
 
   @ParameterizedTest

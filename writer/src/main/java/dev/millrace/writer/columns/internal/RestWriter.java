@@ -188,7 +188,8 @@ public final class RestWriter {
             column == ColumnType.JSON
                 || (column == ColumnType.NUMBER && hasAllDigits(columnValue, type, value));
         case BsonBytes.BOOLEAN -> column == ColumnType.JSON || column == ColumnType.BOOLEAN;
-        default -> true;
+        // A number or time column does not show that it has read its value from text.
+        default -> column != ColumnType.NUMBER && column != ColumnType.TIMESTAMP;
       };
     }
 

@@ -23,6 +23,7 @@ import dev.millrace.targets.iceberg.table.TableLabel;
 import dev.millrace.writer.columns.FieldValues;
 import dev.millrace.writer.columns.TableShape;
 import dev.millrace.writer.columns.TextIds;
+import dev.millrace.writer.columns.TextValues;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -210,7 +211,7 @@ final class Refill {
           continue;
         }
         Types.NestedField field = format.schema().findField(column.id());
-        Object fitted = column.type().fitted(cell);
+        Object fitted = TextValues.fitted(format.describe(column), cell);
         Object value = fitted == null ? null : IcebergValues.stored(field.type(), fitted);
         row.setField(field.name(), value);
         if (value == null && !column.field().equals(FieldRules.ID_AS_TEXT)) {

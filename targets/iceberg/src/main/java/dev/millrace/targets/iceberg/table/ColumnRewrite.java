@@ -3,8 +3,10 @@ package dev.millrace.targets.iceberg.table;
 import dev.millrace.json.JsonMode;
 import dev.millrace.table.ColumnType;
 import dev.millrace.targets.iceberg.storage.Unchecked;
+import dev.millrace.writer.columns.FieldColumn;
 import dev.millrace.writer.columns.FieldValues;
 import dev.millrace.writer.columns.TableShape;
+import dev.millrace.writer.columns.TextValues;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -243,9 +245,10 @@ public final class ColumnRewrite {
 
   private @Nullable Object newValue(ColumnChange change, @Nullable Object oldValue) {
     ColumnType type = change.next().type();
+    String field = change.column().field();
     return document
-        .cell(change.column().field(), change.likelyType(oldValue != null))
-        .map(type::fitted)
+        .cell(field, change.likelyType(oldValue != null))
+        .map(it -> TextValues.fitted(new FieldColumn(field, change.name(), type), it))
         // Fall back on the old column's value. The document of an old row may be unreadable here,
         // because earlier settings chose another JSON format.
         .or(() -> Optional.ofNullable(type == change.column().type() ? oldValue : null))

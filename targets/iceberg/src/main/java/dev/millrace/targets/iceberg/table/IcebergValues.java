@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class IcebergValues {
   // Many readers fail a whole query for a time outside these years.
   private static final Instant FIRST_TIME = Instant.parse("0001-01-01T00:00:00Z");
-  private static final Instant LAST_TIME = Instant.parse("9999-12-31T23:59:59.999Z");
+  private static final Instant LAST_TIME = Instant.parse("9999-12-31T23:59:59.999999Z");
 
   private IcebergValues() {}
 
@@ -61,7 +61,7 @@ public final class IcebergValues {
       case BINARY -> value instanceof byte[] bytes ? ByteBuffer.wrap(bytes) : null;
       case TIMESTAMP ->
           value instanceof Instant time && !time.isBefore(FIRST_TIME) && !time.isAfter(LAST_TIME)
-              ? Long.valueOf(time.toEpochMilli() * 1_000)
+              ? Long.valueOf(time.getEpochSecond() * 1_000_000 + time.getNano() / 1_000)
               : null;
       case LONG -> value instanceof Long ? value : asLong(value);
       case DOUBLE -> value instanceof Double ? value : asDouble(value);

@@ -9,6 +9,7 @@ import dev.millrace.table.ColumnType;
 import dev.millrace.table.Row;
 import dev.millrace.table.RowVersion;
 import dev.millrace.table.internal.rules.ChangeClock;
+import dev.millrace.writer.columns.ColumnStorage;
 import dev.millrace.writer.columns.FieldColumn;
 import dev.millrace.writer.columns.FieldValues;
 import dev.millrace.writer.columns.TableShape;
@@ -117,15 +118,29 @@ public final class RowFormat {
         present.stream().collect(Collectors.toMap(Column::field, it -> schema.findType(it.id())));
     values =
         new FieldValues(
-            (column, value) -> {
-              Object converted =
-                  IcebergValues.stored(Objects.requireNonNull(types.get(column.field())), value);
-              if (converted == null && column.type() == ColumnType.NUMBER) {
-                mismatchedNumbers.accept(column.field(), value);
-              }
-              return converted;
-            },
-            present.stream().map(this::describe).toList());
+            new Storage(types, mismatchedNumbers), present.stream().map(this::describe).toList());
+  }
+
+  /** Reports only real numbers that do not fit, so that text never widens a column. */
+  private record Storage(Map<String, Type> types, BiConsumer<String, Object> mismatchedNumbers)
+      implements ColumnStorage {
+    @Override
+    public @Nullable Object stored(FieldColumn column, Object value) {
+      Object converted = converted(column, value);
+      if (converted == null && column.type() == ColumnType.NUMBER) {
+        mismatchedNumbers.accept(column.field(), value);
+      }
+      return converted;
+    }
+
+    @Override
+    public @Nullable Object storedFromText(FieldColumn column, Object value) {
+      return converted(column, value);
+    }
+
+    private @Nullable Object converted(FieldColumn column, Object value) {
+      return IcebergValues.stored(Objects.requireNonNull(types.get(column.field())), value);
+    }
   }
 
   public static void requireOwnColumns(Table table) {

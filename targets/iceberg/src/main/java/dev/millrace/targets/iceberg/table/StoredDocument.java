@@ -14,6 +14,7 @@ import dev.millrace.table.CellReader;
 import dev.millrace.table.ColumnRules;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.FieldRules;
+import dev.millrace.writer.columns.TextValues;
 import java.io.IOException;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -34,12 +35,14 @@ import org.bson.BsonDecimal128;
 import org.bson.BsonDocument;
 import org.bson.BsonDouble;
 import org.bson.BsonInt64;
+import org.bson.BsonObjectId;
 import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.bson.RawBsonDocument;
 import org.bson.codecs.BsonDocumentCodec;
 import org.bson.json.JsonParseException;
 import org.bson.types.Decimal128;
+import org.bson.types.ObjectId;
 
 /** Reads the values of some fields back from the JSON in the column {@code document}. */
 public final class StoredDocument {
@@ -135,10 +138,14 @@ public final class StoredDocument {
 
   private Optional<Cell> ofString(String text, ColumnType likely) {
     return switch (likely) {
-      case NUMBER ->
-          text.matches("NaN|-?Infinity")
-              ? parsed(() -> new BsonDouble(Double.parseDouble(text)))
-              : Optional.empty();
+      case NUMBER -> {
+        if (TextValues.mayBeObjectId(text)) {
+          yield writtenAs(text, () -> new BsonObjectId(new ObjectId(text)));
+        }
+        yield text.matches("NaN|-?Infinity")
+            ? parsed(() -> new BsonDouble(Double.parseDouble(text)))
+            : Optional.empty();
+      }
       case TIMESTAMP -> writtenAs(text, () -> new BsonDateTime(Instant.parse(text).toEpochMilli()));
       case UUID -> writtenAs(text, () -> new BsonBinary(UUID.fromString(text)));
       case BINARY -> writtenAs(text, () -> new BsonBinary(Base64.getDecoder().decode(text)));

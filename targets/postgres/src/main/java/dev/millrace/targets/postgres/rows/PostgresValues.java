@@ -103,9 +103,10 @@ public record PostgresValues(ServerEncoding encoding) implements ColumnValues {
   public String selected(FieldColumn column) {
     String name = Identifiers.quote(column.name());
     return switch (travelsAs(column)) {
-      // Select the same text that Millrace writes for a date, also for years after 9999 and BC.
+      // Select the same text that Millrace writes for a time, also for years after 9999 and BC.
+      // Only a time that was text can need six digits after the point.
       case TIMESTAMP ->
-          "to_char(%1$s AT TIME ZONE 'UTC', 'YYYY-MM-DD\"T\"HH24:MI:SS.MS\"Z\"') || CASE WHEN %1$s < '0001-01-01 00:00:00+00' THEN ' BC' ELSE '' END"
+          "replace(to_char(%1$s AT TIME ZONE 'UTC', 'YYYY-MM-DD\"T\"HH24:MI:SS.US\"Z\"'), '000Z', 'Z') || CASE WHEN %1$s < '0001-01-01 00:00:00+00' THEN ' BC' ELSE '' END"
               // A user may have altered the column to text.
               .formatted("CAST(%s AS TIMESTAMPTZ)".formatted(name));
       case BINARY -> name;

@@ -1,7 +1,7 @@
 package dev.millrace.targets.postgres.types;
 
-import dev.millrace.sql.database.CellValues;
 import dev.millrace.targets.postgres.types.Shape.Kind;
+import dev.millrace.writer.columns.internal.types.CellValues;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.millrace.targets.postgres.types;
 
-import dev.millrace.sql.database.CellValues;
 import dev.millrace.table.Cell;
 import dev.millrace.table.ColumnType;
+import dev.millrace.writer.columns.internal.types.CellValues;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.MathContext;

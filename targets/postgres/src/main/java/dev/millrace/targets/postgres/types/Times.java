@@ -1,9 +1,9 @@
 package dev.millrace.targets.postgres.types;
 
-import dev.millrace.sql.database.CellValues;
-import dev.millrace.sql.database.IsoTimes;
 import dev.millrace.table.Cell;
 import dev.millrace.table.ColumnType;
+import dev.millrace.writer.columns.internal.types.CellValues;
+import dev.millrace.writer.columns.internal.types.IsoTimes;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.LocalDateTime;

@@ -1,8 +1,8 @@
 package dev.millrace.targets.postgres.types;
 
-import dev.millrace.sql.database.CellValues;
 import dev.millrace.table.Cell;
 import dev.millrace.table.ColumnType;
+import dev.millrace.writer.columns.internal.types.CellValues;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;

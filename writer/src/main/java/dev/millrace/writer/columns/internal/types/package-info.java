@@ -1,2 +1,5 @@
-/** The types that users give their columns, for which a target supplies the conversions. */
+/**
+ * The types that users give their columns, and the parsers for their values. A target supplies the
+ * conversions.
+ */
 package dev.millrace.writer.columns.internal.types;

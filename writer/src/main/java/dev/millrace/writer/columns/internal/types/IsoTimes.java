@@ -1,4 +1,4 @@
-package dev.millrace.sql.database;
+package dev.millrace.writer.columns.internal.types;
 
 import java.time.DateTimeException;
 import java.time.LocalDate;

@@ -1,4 +1,4 @@
-package dev.millrace.sql.database;
+package dev.millrace.writer.columns.internal.types;
 
 import dev.millrace.table.Cell;
 import dev.millrace.table.ColumnType;
