@@ -85,6 +85,14 @@ public final class SinkParts {
     return new SinkParts(parts.with(Postponing.class, part));
   }
 
+  public Optional<Retyping> retyping() {
+    return parts.find(Retyping.class);
+  }
+
+  public SinkParts withRetyping(Retyping part) {
+    return new SinkParts(parts.with(Retyping.class, part));
+  }
+
   public Optional<TableTimes> tableTimes() {
     return parts.find(TableTimes.class);
   }
