@@ -218,6 +218,11 @@ public final class RunningInstance {
     return pipelines("?records=read", token);
   }
 
+  /** Makes its pipelines read the requests for new column types that their targets store. */
+  public void reviewTypes() {
+    pipelines("?types=review&collections=none", Optional.empty());
+  }
+
   /**
    * The names of the pipelines that are stopped on request; empty if the instance does not answer.
    */

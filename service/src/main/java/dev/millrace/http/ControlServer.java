@@ -153,8 +153,14 @@ public final class ControlServer implements AutoCloseable {
   /**
    * Lists the pipelines. The query {@code collections=none} omits their collections, of which there
    * may be thousands. With {@code records=read}, it first reads what is stored about them.
+   *
+   * <p>{@code types=review} needs no token, because it only starts work early: the right to request
+   * a retype is the right to write to the target, where the request is stored.
    */
   private void pipelines(Context context) {
+    if ("review".equals(context.queryParam("types"))) {
+      pipelines.forEach(PipelineHandle::reviewTypes);
+    }
     readRecords("read".equals(context.queryParam("records")));
     boolean all = !"none".equals(context.queryParam("collections"));
     Disclosure shown = Disclosure.of(context);

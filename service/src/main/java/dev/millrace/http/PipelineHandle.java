@@ -16,6 +16,7 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
+import dev.millrace.sink.parts.TypeNotice;
 import dev.millrace.source.internal.views.ViewState;
 import dev.millrace.verify.audit.AuditView;
 import dev.millrace.verify.record.VerifyRecord;
@@ -141,6 +142,14 @@ public interface PipelineHandle {
   default List<Finding> postponedChanges() {
     return List.of();
   }
+
+  /** See {@link Supervisor#typeNotices}. */
+  default List<TypeNotice> typeNotices() {
+    return List.of();
+  }
+
+  /** See {@link Supervisor#reviewTypes}. */
+  default void reviewTypes() {}
 
   /**
    * Returns the supplied value if the pipeline is running, otherwise -1. For values that are known

@@ -17,6 +17,7 @@ import dev.millrace.model.Finding;
 import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
+import dev.millrace.sink.parts.TypeNotice;
 import dev.millrace.source.internal.views.ViewState;
 import dev.millrace.table.MissingValues;
 import dev.millrace.verify.audit.Audit;
@@ -141,6 +142,16 @@ public final class SupervisedPipeline implements PipelineHandle {
   @Override
   public List<Finding> postponedChanges() {
     return supervisor.postponedChanges();
+  }
+
+  @Override
+  public List<TypeNotice> typeNotices() {
+    return supervisor.typeNotices();
+  }
+
+  @Override
+  public void reviewTypes() {
+    supervisor.reviewTypes();
   }
 
   @Override

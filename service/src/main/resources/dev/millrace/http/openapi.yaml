@@ -138,6 +138,7 @@ paths:
       parameters:
         - {name: collections, in: query, schema: {enum: [none]}, description: "leaves the list of collections out"}
         - {name: records, in: query, schema: {enum: [read]}, description: "first reads again what is stored about the pipelines, which contacts their targets"}
+        - {name: types, in: query, schema: {enum: [review]}, description: "the running pipelines read the requests of `tables upgrade` in their targets, and look for fields with new types"}
       responses:
         "200": {description: JSON}
   /api/pipelines/{name}/collections:

@@ -21,8 +21,10 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
 import dev.millrace.sink.parts.ColumnCounts;
 import dev.millrace.sink.parts.Postponing;
+import dev.millrace.sink.parts.Retyping;
 import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.sink.parts.TableTimes;
+import dev.millrace.sink.parts.TypeNotice;
 import dev.millrace.source.internal.views.ViewState;
 import dev.millrace.source.parts.SilenceReport;
 import java.time.Instant;
@@ -211,6 +213,16 @@ public final class Supervisor implements AutoCloseable {
    */
   public List<Finding> postponedChanges() {
     return sinkParts().postponing().map(Postponing::postponedChanges).orElse(List.of());
+  }
+
+  /** See {@link Retyping#typeNotices}; empty while the pipeline does not run. */
+  public List<TypeNotice> typeNotices() {
+    return sinkParts().retyping().map(Retyping::typeNotices).orElse(List.of());
+  }
+
+  /** See {@link Retyping#reviewTypes}. It does nothing while the pipeline does not run. */
+  public void reviewTypes() {
+    sinkParts().retyping().ifPresent(Retyping::reviewTypes);
   }
 
   /**

@@ -29,6 +29,19 @@ public final class InstanceUpdates {
     }
   }
 
+  /**
+   * Wakes the instance that runs a pipeline, after a request for a retype was stored in its target.
+   *
+   * @param ownerAddress of the owner that {@link PipelineOwners#running} has returned
+   */
+  public static void retypeRequested(String ownerAddress, HttpConfig http) {
+    try {
+      RunningInstance.patient(ownerAddress, http).reviewTypes();
+    } catch (MillraceException e) {
+      LOG.debug("cannot ask the instance to review the types of columns", e);
+    }
+  }
+
   /** Returns why the instance has refused the result; empty also if no instance runs. */
   public static Optional<String> verified(
       MillraceConfig config, String pipeline, VerifyRecord result) {
