@@ -273,6 +273,31 @@ class ConfigFileTest extends ConfigFixture {
         .doesNotContain("hunter2");
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          type: postgres, url: "postgresql://h/d", schema: "{database}"            | schema
+          type: postgres, url: "postgresql://h/d", records_schema: "m_{database}"  | records_schema
+          type: sqlite, file: "{tenant}.db"                                        | file
+          type: crate, url: "http://h:4200", schema: "{database}"                  | schema
+          type: iceberg, warehouse: "lake/{database}"                              | warehouse
+          type: nats, stream: "{database}"                                         | stream
+          type: mongodb, uri: "mongodb://other", database: "{database}"            | database
+          type: mongodb, uri: "mongodb://other", namespaces: {a: "old_{database}"} | namespaces.a
+          type: opensearch, url: "opensearch://h", indexes: {a: "{database}"}      | indexes.a
+          """)
+  void refusesAPlaceholderThatWouldBeTakenLiterally(String sink, String key) throws IOException {
+    assertThat(
+            faults(
+                "pipelines: [{name: a, source: {uri: 'mongodb://h/shop'}, sink: {%s}}]"
+                    .formatted(sink)))
+        .singleElement()
+        .satisfies(it -> assertThat(it.key()).isEqualTo("pipelines[0].sink." + key))
+        .satisfies(it -> assertThat(it.found()).contains("placeholder"));
+  }
+
   @Test
   void suggestsTheNearestKeyForAMisspelledOne() throws IOException {
     assertThat(

@@ -2,6 +2,7 @@ package dev.millrace.targets.crate;
 
 import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.settings.DatabaseLogin;
+import dev.millrace.settings.Placeholders;
 import dev.millrace.settings.Setting;
 import dev.millrace.settings.Settings;
 import dev.millrace.settings.Values;
@@ -114,6 +115,7 @@ public final class CrateType implements TargetType {
         settings
             .find(SCHEMA)
             .or(() -> urls.stream().flatMap(url -> url.schema().stream()).findFirst());
+    schema.ifPresent(it -> Placeholders.refuse(settings, SCHEMA.key(), it, Placeholders.USE_TABLE));
     TableOptions configured = TableOptions.in(settings, MisfitPolicy.DEAD_LETTER);
     TableOptions tables =
         urls.stream()

@@ -5,6 +5,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.settings.AddressParts;
 import dev.millrace.settings.DatabaseLogin;
 import dev.millrace.settings.IgnoredSetting;
+import dev.millrace.settings.Placeholders;
 import dev.millrace.settings.Secret;
 import dev.millrace.settings.Setting;
 import dev.millrace.settings.Settings;
@@ -138,6 +139,10 @@ public final class MongoType implements TargetType {
             "false, because a view has no indexes or options to copy; create them in the target");
       }
     }
+    Placeholders.refuse(
+        settings,
+        DATABASE,
+        "It is only for Millrace's own collections; `namespaces` renames yours");
     return new MongoTarget(
         new Secret(withLogin),
         pipeline.source(),
@@ -196,7 +201,11 @@ public final class MongoType implements TargetType {
               name,
               text -> Optional.of(text).filter(it -> whole ? isDatabase(it) : isCollection(it)),
               whole ? "a database name, like the key" : "database.collection, like the key")
-          .ifPresent(target -> add(name, target, read, names));
+          .ifPresent(target -> {
+            Placeholders.refuse(
+                names, name, name + " " + target, "Give each database or collection its own entry");
+            add(name, target, read, names);
+          });
     }
     return read;
   }

@@ -4,6 +4,7 @@ import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.settings.AddressParts;
 import dev.millrace.settings.Addresses;
 import dev.millrace.settings.IgnoredSetting;
+import dev.millrace.settings.Placeholders;
 import dev.millrace.settings.Secret;
 import dev.millrace.settings.Setting;
 import dev.millrace.settings.Settings;
@@ -155,6 +156,10 @@ public final class NatsType implements TargetType {
 
   @Override
   public Target configure(Settings settings, TargetContext pipeline) {
+    Placeholders.refuse(
+        settings,
+        STREAM,
+        "A pipeline has one stream, whose subjects name each change's collection");
     return new NatsTarget(
         servers(settings),
         settings.find(STREAM).orElse(pipeline.pipeline()),

@@ -4,6 +4,7 @@ import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.NamePattern;
 import dev.millrace.settings.DatabaseLogin;
+import dev.millrace.settings.Placeholders;
 import dev.millrace.settings.Secret;
 import dev.millrace.settings.Setting;
 import dev.millrace.settings.Settings;
@@ -243,7 +244,10 @@ public final class SearchType implements TargetType {
                   Optional.of(text)
                       .filter(it -> IndexNames.valid(it).equals(it) && !chosen.containsValue(it)),
               "an index name in small letters, which no other collection has")
-          .ifPresent(it -> chosen.put(IndexNames.valid(key), it));
+          .ifPresent(it -> {
+            Placeholders.refuse(section, key, key + " " + it, Placeholders.USE_TABLE);
+            chosen.put(IndexNames.valid(key), it);
+          });
     }
     return Map.copyOf(chosen);
   }

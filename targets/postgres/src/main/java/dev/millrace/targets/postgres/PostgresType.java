@@ -2,6 +2,7 @@ package dev.millrace.targets.postgres;
 
 import dev.millrace.settings.Addresses;
 import dev.millrace.settings.DatabaseLogin;
+import dev.millrace.settings.Placeholders;
 import dev.millrace.settings.Secret;
 import dev.millrace.settings.Setting;
 import dev.millrace.settings.Settings;
@@ -107,6 +108,11 @@ public final class PostgresType implements TargetType {
         .problems()
         .forEach(problem -> settings.fault(URL, problem.found(), problem.expected()));
     IgnoredUrlParts.report(settings, url.reveal(), settings.get(SCHEMA));
+    Placeholders.refuse(
+        settings,
+        SCHEMA,
+        Placeholders.USE_TABLE + ". For a schema for each database, run a pipeline for each");
+    Placeholders.refuse(settings, RECORDS_SCHEMA, Placeholders.USE_TABLE);
     return new PostgresTarget(
         url,
         DatabaseLogin.in(settings, URL.key(), url.reveal()),

@@ -1,5 +1,6 @@
 package dev.millrace.targets.sqlite;
 
+import dev.millrace.settings.Placeholders;
 import dev.millrace.settings.Setting;
 import dev.millrace.settings.Settings;
 import dev.millrace.table.ColumnOptions;
@@ -51,6 +52,10 @@ public final class SqliteType implements TargetType {
 
   @Override
   public Target configure(Settings settings, TargetContext pipeline) {
+    Placeholders.refuse(
+        settings,
+        FILE,
+        Placeholders.USE_TABLE + ". For a file for each database, run a pipeline for each");
     return new SqliteTarget(
         settings.get(FILE), TableOptions.in(settings).with(ColumnOptions.in(settings)));
   }

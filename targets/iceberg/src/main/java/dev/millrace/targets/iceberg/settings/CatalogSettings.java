@@ -1,5 +1,6 @@
 package dev.millrace.targets.iceberg.settings;
 
+import dev.millrace.settings.Placeholders;
 import dev.millrace.settings.Secret;
 import dev.millrace.settings.Setting;
 import dev.millrace.settings.Settings;
@@ -75,6 +76,7 @@ public record CatalogSettings(Connection connection, String warehouse, String na
     Connection connection = settings.get(CATALOG);
     String warehouse =
         settings.find(WAREHOUSE).map(it -> location(it, connection.kind())).orElse("");
+    Placeholders.refuse(settings, WAREHOUSE, Placeholders.USE_TABLE);
     Optional<StorageKind> storage = StorageKind.of(warehouse);
     boolean isRemote = storage.filter(it -> it != StorageKind.LOCAL).isPresent();
     if (connection.kind() == Kind.JDBC) {
