@@ -61,6 +61,20 @@ public interface DeclaredTypes extends AutoCloseable {
     return false;
   }
 
+  /** Whether the pipeline can have collections of the same name in different databases. */
+  default boolean hasSeveralDatabases() {
+    return false;
+  }
+
+  /**
+   * Lists the existing collections of a pipeline that {@link #hasSeveralDatabases}.
+   *
+   * @throws dev.millrace.model.MillraceException if the source does not answer
+   */
+  default Set<Namespace> collections() {
+    return Set.of();
+  }
+
   /**
    * False if the pipeline is known not to replicate this collection. Its table may then belong to
    * another pipeline.

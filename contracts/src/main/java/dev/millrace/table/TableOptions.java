@@ -1,6 +1,7 @@
 package dev.millrace.table;
 
 import dev.millrace.deadletters.MisfitPolicy;
+import dev.millrace.internal.Internal;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.LastingSetting;
 import dev.millrace.model.Namespace;
@@ -8,6 +9,7 @@ import dev.millrace.settings.Setting;
 import dev.millrace.settings.Settings;
 import dev.millrace.settings.Values;
 import dev.millrace.settings.Words;
+import dev.millrace.targets.TargetContext;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,12 +71,18 @@ public record TableOptions(
 
   /**
    * As {@link #SETTINGS}, for a target that also offers typed columns. These change the default of
-   * {@link #JSON}, which the manual and the JSON Schema take from this list.
+   * {@link #JSON}. Such a target also has another default of {@code table}, which the manual and
+   * the JSON Schema take from this list.
    */
   public static final List<Setting<?>> SETTINGS_WITH_COLUMNS =
       SETTINGS.stream()
           .<Setting<?>>map(
               it -> it == JSON ? JSON.defaultsTo("plain; relaxed without typed columns") : it)
+          .<Setting<?>>map(it ->
+              it == TABLE
+                  ? TABLE.defaultsTo(
+                      "{collection}; with several databases, {database}_{collection} unless their tables exist")
+                  : it)
           .toList();
 
   public TableOptions(JsonMode json, TableName name, boolean keepOnDrop, boolean softDeletes) {
@@ -108,6 +116,15 @@ public record TableOptions(
   /** Reads {@link #SETTINGS}. */
   public static TableOptions in(Settings settings) {
     return in(settings, settings.get(MisfitPolicy.SETTING));
+  }
+
+  /** As {@link #in(Settings)}, for a target that decides on {@link TableName#UNDECIDED}. */
+  @Internal
+  public static TableOptions in(Settings settings, TargetContext pipeline) {
+    TableOptions options = in(settings);
+    return pipeline.severalDatabases() && !settings.has(TABLE)
+        ? options.named(TableName.UNDECIDED)
+        : options;
   }
 
   /** As {@link #in(Settings)}, for a target whose {@code on_misfit} accepts other values. */

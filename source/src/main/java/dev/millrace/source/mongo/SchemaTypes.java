@@ -1,6 +1,7 @@
 package dev.millrace.source.mongo;
 
 import com.mongodb.MongoCommandException;
+import com.mongodb.MongoException;
 import com.mongodb.client.MongoClient;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
@@ -12,6 +13,7 @@ import dev.millrace.source.PrivateFields;
 import dev.millrace.source.Scanning;
 import dev.millrace.source.mongo.connection.ConcurrentRequests;
 import dev.millrace.source.mongo.connection.MongoClients;
+import dev.millrace.source.mongo.connection.MongoFailures;
 import dev.millrace.source.mongo.connection.ServerFacts;
 import dev.millrace.source.mongo.lookup.PositionCollections;
 import dev.millrace.source.mongo.options.MongoSourceOptions;
@@ -183,6 +185,31 @@ public final class SchemaTypes implements DeclaredTypes {
       LOG.debug("listing the indexes of {}", namespace, e);
       return Set.of();
     }
+  }
+
+  @Override
+  public boolean hasSeveralDatabases() {
+    return source.scope().isDeployment();
+  }
+
+  @Override
+  public synchronized Set<Namespace> collections() {
+    Set<Namespace> found = new HashSet<>();
+    try {
+      for (String database : client().listDatabaseNames().into(new ArrayList<>())) {
+        if (source.scope().includesDatabase(database)) {
+          client()
+              .getDatabase(database)
+              .listCollectionNames()
+              .authorizedCollections(true)
+              .forEach(it -> found.add(new Namespace(database, it)));
+        }
+      }
+    } catch (MongoException e) {
+      throw MongoFailures.of(e, "listing the collections");
+    }
+    found.removeIf(it -> !source.scope().includes(it));
+    return found;
   }
 
   @Override

@@ -8,6 +8,7 @@ import dev.millrace.owner.FilledTables;
 import dev.millrace.sql.catalog.TableInventory;
 import dev.millrace.sql.database.Database;
 import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.state.NamingChoice;
 import dev.millrace.sql.state.TableNames;
 import dev.millrace.table.TableName;
 import java.sql.SQLException;
@@ -16,7 +17,8 @@ import java.util.Map;
 import java.util.Set;
 
 /** Finds the tables that have rows. No transaction may be open. */
-record ExistingRows(Database database, TableName template) implements FilledTables {
+record ExistingRows(Database database, TableName template, String pipeline)
+    implements FilledTables {
 
   @Override
   public Map<Namespace, FilledTable> filledTables(
@@ -25,9 +27,13 @@ record ExistingRows(Database database, TableName template) implements FilledTabl
     try {
       return database.read(
           "looking for existing rows in",
-          connection ->
-              new TableInventory(dialect, connection, new TableNames(dialect, connection, template))
-                  .filledTables(collections, includesRecorded));
+          connection -> {
+            TableName chosen =
+                new NamingChoice(database, connection, template, pipeline).read(collections);
+            return new TableInventory(
+                    dialect, connection, new TableNames(dialect, connection, chosen))
+                .filledTables(collections, includesRecorded);
+          });
     } catch (MillraceException e) {
       if (!(e.getCause() instanceof SQLException cause)
           || !dialect.errors().classify(cause).mayAffectOnlyOneTable()) {

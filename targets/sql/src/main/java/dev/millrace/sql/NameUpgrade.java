@@ -10,6 +10,7 @@ import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.database.TableError;
 import dev.millrace.sql.state.ColumnCatalog;
+import dev.millrace.sql.state.NamingChoice;
 import dev.millrace.sql.state.PostponedChanges;
 import dev.millrace.sql.state.PrivateNotes;
 import dev.millrace.sql.state.RelatedTables;
@@ -17,6 +18,7 @@ import dev.millrace.sql.state.SqlOwnerStore;
 import dev.millrace.sql.state.StateTable;
 import dev.millrace.sql.state.TableNames;
 import dev.millrace.sql.state.TableNumbers;
+import dev.millrace.table.TableName;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade.Part;
 import dev.millrace.writer.columns.FieldColumn;
@@ -26,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Renames tables and columns, and updates their entries in Millrace's own tables. No row is
@@ -56,7 +59,9 @@ final class NameUpgrade {
     this.dialect = database.dialect();
     Owners owners = new SqlOwnerStore(database, config.name(), pipeline).owners(connection);
     this.connection = connection;
-    this.names = new TableNames(dialect, connection, config.name());
+    TableName template =
+        new NamingChoice(database, connection, config.name(), pipeline).read(Set.of());
+    this.names = new TableNames(dialect, connection, template);
     this.columns = new ColumnCatalog(dialect, connection);
     this.related = new RelatedTables(dialect, connection);
     this.notes = new PrivateNotes(dialect, connection);
@@ -64,7 +69,8 @@ final class NameUpgrade {
     Optional<Checkpoint> checkpoint = state.read(connection).flatMap(it -> it.checkpoint());
     this.changes =
         checkpoint.isPresent() && names.exists()
-            ? new NamePlanner(dialect, connection, config, owners).changes(checkpoint.get())
+            ? new NamePlanner(dialect, connection, config.named(template), owners)
+                .changes(checkpoint.get())
             : List.of();
   }
 

@@ -3,15 +3,18 @@ package dev.millrace.sql;
 import dev.millrace.model.Namespace;
 import dev.millrace.sql.database.Database;
 import dev.millrace.sql.state.ColumnCatalog;
+import dev.millrace.sql.state.NamingChoice;
 import dev.millrace.sql.state.RelatedTables;
 import dev.millrace.sql.state.TableNames;
 import dev.millrace.sql.table.ChildTables;
 import dev.millrace.sql.table.HistoryTable;
 import dev.millrace.table.FieldRules;
+import dev.millrace.table.TableName;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.UnexpectedNames;
 import dev.millrace.writer.columns.FieldColumn;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -29,16 +32,18 @@ final class RecordedNames {
   }
 
   static UnexpectedNames unexpected(
-      Database database, TableOptions config, Predicate<Namespace> isOwn) {
+      Database database, TableOptions config, String pipeline, Predicate<Namespace> isOwn) {
     return database.read(
         "reading the names of tables in",
         connection -> {
-          RecordedNames names = new RecordedNames(config);
           TableNames tables = new TableNames(database.dialect(), connection, config.name());
+          Map<Namespace, String> own = new LinkedHashMap<>(tables.knownIfAny());
+          own.keySet().removeIf(isOwn.negate());
+          TableName template =
+              new NamingChoice(database, connection, config.name(), pipeline).read(own.keySet());
+          RecordedNames names = new RecordedNames(config.named(template));
           if (tables.exists()) {
             names.columns = new ColumnCatalog(database.dialect(), connection).all();
-            Map<Namespace, String> own = tables.known();
-            own.keySet().removeIf(isOwn.negate());
             own.forEach(names::addTable);
             new RelatedTables(database.dialect(), connection).all().forEach(names::addRelated);
           }

@@ -46,6 +46,7 @@ import dev.millrace.sql.state.StateTable;
 import dev.millrace.sql.state.SuspendedTables;
 import dev.millrace.table.CellReader;
 import dev.millrace.table.RowVersion;
+import dev.millrace.table.TableName;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableParcel;
 import dev.millrace.table.TableStep;
@@ -178,7 +179,9 @@ public final class SqlSink extends TableWriter implements TableConstraints, Colu
 
   private Map<Namespace, FilledTable> filledTables(
       Set<Namespace> sources, boolean includesRecorded) {
-    return new ExistingRows(database, config.name()).filledTables(sources, includesRecorded);
+    TableName template = catalog.map(it -> it.parts().config()).orElse(config).name();
+    return new ExistingRows(database, template, state.pipeline())
+        .filledTables(sources, includesRecorded);
   }
 
   private TableParcel.Form form(Layout layout) {

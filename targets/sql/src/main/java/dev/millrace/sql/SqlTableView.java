@@ -325,7 +325,7 @@ public final class SqlTableView implements OwnedTables {
 
   @Override
   public List<String> unexpectedNames(Predicate<Namespace> collections) {
-    return RecordedNames.unexpected(database, config, collections).lines();
+    return RecordedNames.unexpected(database, config, pipeline, collections).lines();
   }
 
   @Override
@@ -626,7 +626,8 @@ public final class SqlTableView implements OwnedTables {
   @Override
   public Map<Namespace, FilledTable> filledTables(
       Set<Namespace> sources, boolean includesRecorded) {
-    return new ExistingRows(database, config.name()).filledTables(sources, includesRecorded);
+    return new ExistingRows(database, config.name(), pipeline)
+        .filledTables(sources, includesRecorded);
   }
 
   @Override

@@ -67,7 +67,8 @@ public final class SqlTrial {
             findings.addAll(sink.columnWarnings());
             findings.addAll(sink.rowSecurityFindings(collections));
             findings.addAll(
-                RecordedNames.unexpected(within, config, collections::contains).findings());
+                RecordedNames.unexpected(within, config, trial.pipeline(), collections::contains)
+                    .findings());
           }
           return true;
         });

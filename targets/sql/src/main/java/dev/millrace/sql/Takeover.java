@@ -4,6 +4,7 @@ import dev.millrace.checkpoint.CheckpointStore.Stored;
 import dev.millrace.checkpoint.internal.BatchChain;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
+import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Reason;
@@ -18,6 +19,7 @@ import dev.millrace.sql.state.ColumnSettings;
 import dev.millrace.sql.state.CommitTable;
 import dev.millrace.sql.state.DeadLetters;
 import dev.millrace.sql.state.LateTables;
+import dev.millrace.sql.state.NamingChoice;
 import dev.millrace.sql.state.SqlOwnerStore;
 import dev.millrace.sql.state.StateTable;
 import dev.millrace.sql.state.SuspendedTables;
@@ -25,7 +27,9 @@ import dev.millrace.sql.state.TableNames;
 import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.ColumnRules;
 import dev.millrace.table.DataMark;
+import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.MissingTables;
+import dev.millrace.table.TableName;
 import dev.millrace.table.TableOptions;
 import dev.millrace.writer.batch.Bookkeeping;
 import dev.millrace.writer.columns.Layout;
@@ -107,7 +111,12 @@ final class Takeover {
     Optional<Stored> before = state.readToWrite(connection);
     Layout layout = layout(connection, before.flatMap(Stored::checkpoint));
     Catalog catalog =
-        new Catalog(database, connection, config, layout.hasColumns(), state.pipeline());
+        new Catalog(
+            database,
+            connection,
+            config.named(tableName(connection)),
+            layout.hasColumns(),
+            state.pipeline());
     catalog.create();
     catalog.prepareSweeps(state.pipeline());
     new LateTables(database.dialect(), connection).createAll();
@@ -140,6 +149,12 @@ final class Takeover {
         layout,
         catalog,
         owners);
+  }
+
+  private TableName tableName(Connection connection) throws SQLException {
+    DeclaredTypes source = config.columns().declared();
+    return new NamingChoice(database, connection, config.name(), state.pipeline())
+        .decide(it -> source.replicates(it, CopyState.Edits.NONE), source::collections);
   }
 
   /**

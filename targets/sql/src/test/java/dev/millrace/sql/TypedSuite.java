@@ -156,6 +156,14 @@ public abstract class TypedSuite {
   }
 
   @Nested
+  class Tenants extends TenantCases {
+    @Override
+    protected FreshDatabase place() {
+      return TypedSuite.this.place();
+    }
+  }
+
+  @Nested
   class ChangeTimes extends ChangeTimeCases {
     @Override
     protected FreshDatabase place() {

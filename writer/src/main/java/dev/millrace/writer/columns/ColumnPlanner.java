@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -96,7 +97,7 @@ public final class ColumnPlanner {
     FieldSurvey survey = new FieldSurvey(table::isRequired);
     rows.forEach(row -> survey.add(row, 1));
     List<FieldSurvey.Field> fieldsOfRows = survey.fields();
-    addSample(table, survey);
+    sampledRows(table).forEach(row -> survey.add(row, SAMPLE_WEIGHT));
     ColumnPlan plan = choose(table, isNew ? survey.fields() : fieldsOfRows, isNew);
     return new ColumnPlan(
         plan.fields(), plan.maps(), plan.found(), survey.fractions(), plan.untyped());
@@ -221,17 +222,23 @@ public final class ColumnPlanner {
                 .anyMatch(it -> table.isBesideId(it) && table.column(it).isPresent()));
   }
 
-  private void addSample(TableColumns table, FieldSurvey survey) {
-    for (RawValue document : samples.of(table.namespace())) {
-      try {
-        table
-            .rowsOf(reader.read(table.namespace(), document.bytes(), document.offset()))
-            .forEach(row -> survey.add(row, SAMPLE_WEIGHT));
-      } catch (MalformedBsonException e) {
-        // Skip the malformed document here. It becomes a dead letter when a batch delivers it.
-        LOG.debug("the sample of {} has a document that is not valid BSON", table.namespace());
-      }
-    }
+  /** Returns all rows that {@link #plan} examines: these, and those of the collection's sample. */
+  public Stream<List<Cell>> examined(TableColumns table, List<List<Cell>> rows) {
+    return Stream.concat(rows.stream(), sampledRows(table));
+  }
+
+  private Stream<List<Cell>> sampledRows(TableColumns table) {
+    return samples.of(table.namespace()).stream()
+        .flatMap(document -> {
+          try {
+            return table.rowsOf(
+                reader.read(table.namespace(), document.bytes(), document.offset()));
+          } catch (MalformedBsonException e) {
+            // Skip the malformed document here. It becomes a dead letter when a batch delivers it.
+            LOG.debug("the sample of {} has a document that is not valid BSON", table.namespace());
+            return Stream.empty();
+          }
+        });
   }
 
   private ColumnPlan choose(TableColumns table, List<FieldSurvey.Field> candidates, boolean isNew) {

@@ -34,6 +34,7 @@ public final class NewColumns {
   private final ColumnNames names;
   private final FieldRules rules;
   private final String prefix;
+  private final NamesakeColumns namesakes;
 
   /**
    * @param names the target's rules for names. Its {@code fitting} turns any name into an allowed
@@ -42,6 +43,12 @@ public final class NewColumns {
    *     element of an array, it is the array's path and a dot, such as {@code items.}
    */
   public NewColumns(ColumnNames names, FieldRules rules, String prefix) {
+    this(names, rules, prefix, NamesakeColumns.NONE);
+  }
+
+  /** As the other constructor, for columns that take the names of their namesakes. */
+  public NewColumns(ColumnNames names, FieldRules rules, String prefix, NamesakeColumns namesakes) {
+    this.namesakes = namesakes;
     this.names = names;
     this.rules = rules;
     this.prefix = prefix;
@@ -63,7 +70,11 @@ public final class NewColumns {
           field.equals(FieldRules.ID_AS_TEXT)
               ? nameOfTextId(fields.keySet(), taken)
               : rules.columnName(field, prefix);
-      String name = freeName(field, shortened(wanted), taken);
+      String name =
+          namesakes
+              .nameOf(field)
+              .filter(it -> !isTaken(it, taken))
+              .orElseGet(() -> freeName(field, shortened(wanted), avoidedBy(field, taken)));
       taken.add(name);
       columns.add(new FieldColumn(field, name, rules.type(prefix + field, type)));
     });
@@ -109,6 +120,19 @@ public final class NewColumns {
   /** Whether Millrace needs this name for a column that stores no field. */
   public static boolean isMillraces(String name) {
     return MILLRACE_COLUMNS.contains(name);
+  }
+
+  /**
+   * Adds the names that other databases have for their fields, or a query over all of them would
+   * mix two fields in one column. A name from the setting {@code rename} is used nevertheless.
+   */
+  private Set<String> avoidedBy(String field, Set<String> taken) {
+    if (namesakes.names().isEmpty() || rules.names().containsKey(prefix + field)) {
+      return taken;
+    }
+    Set<String> all = new HashSet<>(taken);
+    all.addAll(namesakes.names());
+    return all;
   }
 
   private boolean isTaken(String name, Set<String> taken) {

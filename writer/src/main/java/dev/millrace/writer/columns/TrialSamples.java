@@ -69,6 +69,16 @@ public final class TrialSamples implements DeclaredTypes {
   }
 
   @Override
+  public boolean hasSeveralDatabases() {
+    return source.hasSeveralDatabases();
+  }
+
+  @Override
+  public Set<Namespace> collections() {
+    return source.collections();
+  }
+
+  @Override
   public boolean readsViews() {
     return source.readsViews();
   }

@@ -141,6 +141,14 @@ public final class BatchTransaction implements Tables<SQLException> {
     }
     batch.apply(steps);
     settle();
+    // The columns of other tenants change last, when no write to their tables is under way.
+    List<Namespace> untyped = tables.takeAwaitingTypes();
+    if (!untyped.isEmpty()) {
+      untyped.stream()
+          .filter(parts.guard()::ownsAlone)
+          .forEach(name -> jobs.add(name, () -> tables.takeTypesOfNamesakes(name)));
+      jobs.finish();
+    }
     tables.sweeps().endBatch(through.copy());
     for (Namespace damaged : cascades.damaged()) {
       keys().reachedByDeletes(damaged).forEach(child -> requestSnapshotOfChild(child, damaged));

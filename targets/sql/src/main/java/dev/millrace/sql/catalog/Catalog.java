@@ -382,26 +382,44 @@ public final class Catalog {
       // Warn if the collection has a history table, but MongoDB records no post-images for it.
       typed.get().reviewImages(table.columns());
       List<List<Cell>> cells = RowCells.of(rows);
-      table = withTypes(table, namespace, typed.get().firstTypes(table.columns(), cells));
-      table = withColumns(table, namespace, typed.get().plan(table.columns(), cells));
+      table = withTypes(table, namespace, typed.get().firstTypes(table.columns(), cells), cells);
+      table = withColumns(table, namespace, typed.get().plan(table.columns(), cells), cells);
     }
     table.prepare(rows);
     return table;
   }
 
   /** Gives types to columns whose fields were always null so far, and returns the updated table. */
-  Table withTypes(Table table, Namespace namespace, Map<FieldColumn, Optional<ColumnType>> types)
+  Table withTypes(
+      Table table,
+      Namespace namespace,
+      Map<FieldColumn, Optional<ColumnType>> types,
+      List<List<Cell>> rows)
       throws SQLException {
     if (types.isEmpty()) {
       return table;
     }
     close(namespace);
-    typed.orElseThrow().settle(table.columns(), types);
+    typed.orElseThrow().settle(table.columns(), types, rows);
     return table(namespace);
   }
 
+  /** Returns the collections that are due for {@link #takeTypesOfNamesakes}, and forgets them. */
+  public List<Namespace> takeAwaitingTypes() {
+    return typed.map(it -> it.tenants().takeAwaitingTypes()).orElse(List.of());
+  }
+
+  /** Gives the columns whose fields were always null the types that other databases have now. */
+  public void takeTypesOfNamesakes(Namespace namespace) throws SQLException {
+    if (hasOwnColumns(namespace)) {
+      close(namespace);
+      typed.orElseThrow().takeTypesOfNamesakes(namespace, nameOf(namespace).orElseThrow());
+    }
+  }
+
   /** Adds the planned columns, and returns the updated table. */
-  Table withColumns(Table table, Namespace namespace, ColumnPlan plan) throws SQLException {
+  Table withColumns(Table table, Namespace namespace, ColumnPlan plan, List<List<Cell>> rows)
+      throws SQLException {
     if (typed.isEmpty() || plan.isEmpty()) {
       return table;
     }
@@ -414,12 +432,23 @@ public final class Catalog {
         shape.columns().versioned()
             && !rows(name, shape.columns()).hasRowWhere(TableRows.ALL)
             && definitions.attachments(name).isEmpty();
-    typed.get().add(table.columns(), plan, isUnused);
+    typed.get().add(table.columns(), plan, rows, isUnused);
     return table(namespace);
   }
 
   /** Assigns a table to the collection. Creates it, or adopts an existing one of this name. */
   String createOrAdopt(Namespace namespace, String name, Collection<Row> firstRows)
+      throws SQLException {
+    if (typed.isPresent() && !firstRows.isEmpty()) {
+      // Other databases find the new columns only through the record of the table's name.
+      typed.get().tenants().choosing(() -> provide(namespace, name, firstRows));
+    } else {
+      provide(namespace, name, firstRows);
+    }
+    return name;
+  }
+
+  private void provide(Namespace namespace, String name, Collection<Row> firstRows)
       throws SQLException {
     if (!dialect.metadata().exists(connection, name)) {
       definitions.create(namespace, name, firstRows);
@@ -439,7 +468,6 @@ public final class Catalog {
       }
     }
     assign(namespace, name);
-    return name;
   }
 
   /** Records that this table belongs to the collection, and warns of conflicts over its name. */

@@ -434,12 +434,13 @@ public final class DropsAndRenames {
 
   private Table withColumnsOf(TableColumns source, Table table, Namespace to) throws SQLException {
     Table target =
-        tables.withTypes(table, to, ColumnPlanner.firstTypesLike(table.columns(), source));
+        tables.withTypes(
+            table, to, ColumnPlanner.firstTypesLike(table.columns(), source), List.of());
     ColumnPlan plan = typed.orElseThrow().planLike(target.columns(), source);
     // Add the columns at once, unless their lock would block readers during a long copy of rows. A
     // table without columns for fields is new, so it has no readers to block.
     if (plan.isEmpty() || target.columns().isEmpty() || !wouldKeepReadersOut(source.name())) {
-      return tables.withColumns(target, to, plan);
+      return tables.withColumns(target, to, plan, List.of());
     }
     tables.close(to);
     typed.orElseThrow().addLater(target.columns(), plan);

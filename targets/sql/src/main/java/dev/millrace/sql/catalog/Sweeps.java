@@ -75,7 +75,7 @@ public final class Sweeps {
     if (typed.isPresent() && ColumnReview.hasUnjoinableIds(table.columns(), dialect, connection)) {
       // Some keys in the column id are quoted or encoded, so joins miss them. Add the column with
       // the _id as plain text now: every row needs a value, so only a snapshot can fill it.
-      table = tables.withColumns(table, namespace, TextIds.COLUMN);
+      table = tables.withColumns(table, namespace, TextIds.COLUMN, List.of());
     }
     tables.incomplete().remove(namespace);
     if (!table.isVersioned() && !step.keepsRows()) {

@@ -71,7 +71,7 @@ public final class ColumnCatalog {
     return columns;
   }
 
-  private FieldColumn column(ResultSet row) throws SQLException {
+  FieldColumn column(ResultSet row) throws SQLException {
     String type = row.getString(3);
     FieldColumn column =
         new FieldColumn(dialect.original(row.getString(1)), row.getString(2), ColumnType.of(type));

@@ -19,6 +19,7 @@ public final class RecordTables {
           DeadLetterTable.NAME,
           FormerTables.NAME,
           FreshnessTable.NAME,
+          NamingChoice.NAME,
           OwnerTables.CLAIMS,
           OwnerTables.WRITERS,
           PostponedChanges.NAME,

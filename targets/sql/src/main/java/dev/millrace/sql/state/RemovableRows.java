@@ -26,6 +26,7 @@ final class RemovableRows {
           ColumnSettings.NAME,
           CommitTable.NAME,
           FreshnessTable.NAME,
+          NamingChoice.NAME,
           SuspendedTables.NAME,
           UnchangedRows.SWEEPS);
 

@@ -175,7 +175,9 @@ public final class SqlOwnerStore implements OwnerStore {
     return database.read(
         "looking for a table in",
         connection -> {
-          TableNames names = names(connection);
+          TableName chosen =
+              new NamingChoice(database, connection, template, pipeline).known().orElse(template);
+          TableNames names = new TableNames(dialect, connection, chosen);
           Optional<String> known = names.exists() ? names.of(collection) : Optional.empty();
           return dialect
               .metadata()

@@ -24,6 +24,7 @@ import dev.millrace.writer.columns.ColumnPlan;
 import dev.millrace.writer.columns.ColumnPlanner;
 import dev.millrace.writer.columns.FieldColumn;
 import dev.millrace.writer.columns.FieldValues;
+import dev.millrace.writer.columns.NamesakeColumns;
 import dev.millrace.writer.columns.NewColumns;
 import dev.millrace.writer.columns.TableColumns;
 import dev.millrace.writer.columns.TableShape;
@@ -61,6 +62,7 @@ public final class ChildTables implements RelatedRows {
   private final FieldRules rules;
   private final ColumnCatalog catalog;
   private final ColumnPlanner planner;
+  private final TenantColumns tenants;
   private final ColumnReview review;
   private final SkippedWrites skipped;
   private final List<Child> children = new ArrayList<>();
@@ -75,6 +77,7 @@ public final class ChildTables implements RelatedRows {
       FieldRules rules,
       TableNames names,
       ColumnPlanner planner,
+      TenantColumns tenants,
       ColumnReview review,
       SkippedWrites skipped)
       throws SQLException {
@@ -85,6 +88,7 @@ public final class ChildTables implements RelatedRows {
     this.rules = rules;
     this.namespace = namespace;
     this.planner = planner;
+    this.tenants = tenants;
     this.review = review;
     this.catalog = new ColumnCatalog(dialect, connection);
     for (String path : rules.childTables()) {
@@ -399,13 +403,13 @@ public final class ChildTables implements RelatedRows {
       if (!new UserTypes(dialect, connection).areCurrent(name, columns)) {
         reloadColumns();
       }
-      settle(planner.firstTypes(table, cells));
-      addColumns(planner.plan(table, cells, table.isEmpty()));
+      settle(planner.firstTypes(table, cells), cells);
+      addColumns(planner.plan(table, cells, table.isEmpty()), cells);
     }
 
     void copyFrom(Child source, String sourceParent) throws SQLException {
-      settle(ColumnPlanner.firstTypesLike(table, source.table));
-      addColumns(planner.planLike(table, source.table));
+      settle(ColumnPlanner.firstTypesLike(table, source.table), List.of());
+      addColumns(planner.planLike(table, source.table), List.of());
       Map<String, String> copies = new LinkedHashMap<>();
       for (FieldColumn column : columns) {
         for (FieldColumn same : source.columns) {
@@ -445,21 +449,29 @@ public final class ChildTables implements RelatedRows {
           source.ranges());
     }
 
-    private void settle(Map<FieldColumn, Optional<ColumnType>> types) throws SQLException {
+    private void settle(Map<FieldColumn, Optional<ColumnType>> types, List<List<Cell>> rows)
+        throws SQLException {
       if (!types.isEmpty()) {
-        review.untyped().settle(table, types);
+        tenants.settle(table, types, rows);
         reloadColumns();
       }
     }
 
-    private void addColumns(ColumnPlan plan) throws SQLException {
-      if (!plan.isEmpty()) {
-        review.added(table, plan, plan.fields().isEmpty() ? List.of() : extend(plan));
+    private void addColumns(ColumnPlan own, List<List<Cell>> rows) throws SQLException {
+      if (!own.isEmpty()) {
+        tenants.add(
+            table,
+            own,
+            rows,
+            (plan, namesakes) ->
+                review.added(
+                    table, plan, plan.fields().isEmpty() ? List.of() : extend(plan, namesakes)));
         reloadColumns();
       }
     }
 
-    private List<FieldColumn> extend(ColumnPlan plan) throws SQLException {
+    private List<FieldColumn> extend(ColumnPlan plan, NamesakeColumns namesakes)
+        throws SQLException {
       Map<String, ColumnType> wanted = plan.fields();
       Map<String, ColumnType> fields = new LinkedHashMap<>(wanted);
       List<FieldColumn> claimed = review.recovery().claim(table, wanted);
@@ -472,7 +484,7 @@ public final class ChildTables implements RelatedRows {
           plan.marked(
               new ConfiguredTypes(dialect, connection)
                   .apply(
-                      new NewColumns(dialect, rules, path + ".")
+                      new NewColumns(dialect, rules, path + ".", namesakes)
                           .columns(fields, catalog.takenNames(name)),
                       rules,
                       path + "."));

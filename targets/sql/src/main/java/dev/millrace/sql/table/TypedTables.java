@@ -25,6 +25,7 @@ import dev.millrace.table.TableOptions;
 import dev.millrace.writer.columns.ColumnPlan;
 import dev.millrace.writer.columns.ColumnPlanner;
 import dev.millrace.writer.columns.FieldColumn;
+import dev.millrace.writer.columns.NamesakeColumns;
 import dev.millrace.writer.columns.NewColumns;
 import dev.millrace.writer.columns.TableColumns;
 import dev.millrace.writer.columns.TableShape;
@@ -61,6 +62,7 @@ public final class TypedTables {
   private final LateColumns late;
   private final ColumnRecovery recovery;
   private final DeclaredColumns declaredColumns;
+  private final TenantColumns tenants;
 
   /** The collections that were already checked for post-images. */
   private final Set<Namespace> askedForImages = new HashSet<>();
@@ -97,6 +99,7 @@ public final class TypedTables {
         new DeclaredColumns(new DeclaredTables(dialect, connection, pipeline), config, warnings);
     this.review =
         new ColumnReview(dialect, connection, options, warnings, late, recovery, declaredColumns);
+    this.tenants = new TenantColumns(dialect, connection, options, planner, review.untyped());
   }
 
   /** Creates {@code millrace_columns} and {@code millrace_related_tables}. */
@@ -153,6 +156,20 @@ public final class TypedTables {
     return declaredColumns;
   }
 
+  public TenantColumns tenants() {
+    return tenants;
+  }
+
+  /** Gives untyped columns the types that other databases have for them. Close the table first. */
+  public void takeTypesOfNamesakes(Namespace namespace, String table) throws SQLException {
+    tenants.takeTypes(review.open(namespace, table, ""));
+    for (RelatedTables.Related child : new RelatedTables(dialect, connection).children(table)) {
+      if (child.isCurrent() && dialect.metadata().exists(connection, child.name())) {
+        tenants.takeTypes(review.open(namespace, child.name(), child.path() + "."));
+      }
+    }
+  }
+
   /** Whether the columns still have the types that they had when the table was opened. */
   public boolean hasCurrentTypes(TableColumns table) throws SQLException {
     return new UserTypes(dialect, connection).areCurrent(table.name(), table.present());
@@ -162,12 +179,22 @@ public final class TypedTables {
   public void createTable(Namespace namespace, String table, List<List<Cell>> rows)
       throws SQLException {
     TableColumns none = TableColumns.none(namespace, table, rules(namespace));
-    ColumnPlan plan = planner.plan(none, rows, true);
+    tenants.add(
+        none,
+        planner.plan(none, rows, true),
+        rows,
+        (plan, namesakes) -> createTable(none, plan, namesakes));
+  }
+
+  private void createTable(TableColumns table, ColumnPlan plan, NamesakeColumns namesakes)
+      throws SQLException {
     List<FieldColumn> columns =
-        plan.isEmpty() ? List.of() : plan.marked(columns(namespace, plan.fields(), List.of()));
-    createTable(table, columns, plan);
-    indexKey(table, rules(namespace), columns);
-    review.added(none, plan, columns);
+        plan.isEmpty()
+            ? List.of()
+            : plan.marked(columns(table.namespace(), plan.fields(), List.of(), namesakes));
+    createTable(table.name(), columns, plan);
+    indexKey(table.name(), table.rules(), columns);
+    review.added(table, plan, columns);
   }
 
   /**
@@ -176,12 +203,16 @@ public final class TypedTables {
    * @param taken the names of the table's existing columns
    */
   private List<FieldColumn> columns(
-      Namespace namespace, Map<String, ColumnType> fields, Collection<String> taken)
+      Namespace namespace,
+      Map<String, ColumnType> fields,
+      Collection<String> taken,
+      NamesakeColumns namesakes)
       throws SQLException {
     FieldRules its = rules(namespace);
     return new ConfiguredTypes(dialect, connection)
         .apply(
-            new NewColumns(dialect, its, "").columns(fields, declared.of(namespace), taken),
+            new NewColumns(dialect, its, "", namesakes)
+                .columns(fields, declared.of(namespace), taken),
             its,
             "");
   }
@@ -280,10 +311,15 @@ public final class TypedTables {
     return planner.firstTypes(table, rows);
   }
 
-  /** Gives untyped columns their types. Close the table first. */
-  public void settle(TableColumns table, Map<FieldColumn, Optional<ColumnType>> types)
+  /**
+   * Gives untyped columns their types. Close the table first.
+   *
+   * @param rows as for {@link #add}
+   */
+  public void settle(
+      TableColumns table, Map<FieldColumn, Optional<ColumnType>> types, List<List<Cell>> rows)
       throws SQLException {
-    review.untyped().settle(table, types);
+    tenants.settle(table, types, rows);
   }
 
   /** The columns that a table lacks for the rows of another one. */
@@ -322,21 +358,25 @@ public final class TypedTables {
   /**
    * Adds the planned columns, or postpones that if the table cannot be altered now.
    *
+   * @param rows those that need the columns; empty if rows are copied from another table
    * @param isUnused whether the table has no rows and nothing of a user's, such as a view. If it
    *     has no columns for fields either, it is created again, to put them before {@code document}
    */
-  public void add(TableColumns table, ColumnPlan plan, boolean isUnused) throws SQLException {
-    String name = table.name();
-    if (plan.fields().isEmpty()) {
-      review.added(table, plan, List.of());
-    } else if (isUnused && table.isEmpty() && declaredColumns.replace(name, late)) {
-      List<FieldColumn> columns = plan.marked(columns(table.namespace(), plan.fields(), List.of()));
-      createTable(name, columns, plan);
-      indexKey(name, table.rules(), columns);
-      review.added(table, plan, columns);
-    } else {
-      review.added(table, plan, extend(table, plan, !table.waiting().isEmpty()));
-    }
+  public void add(TableColumns table, ColumnPlan own, List<List<Cell>> rows, boolean isUnused)
+      throws SQLException {
+    tenants.add(
+        table,
+        own,
+        rows,
+        (plan, namesakes) -> {
+          if (plan.fields().isEmpty()) {
+            review.added(table, plan, List.of());
+          } else if (isUnused && table.isEmpty() && declaredColumns.replace(table.name(), late)) {
+            createTable(table, plan, namesakes);
+          } else {
+            review.added(table, plan, extend(table, plan, namesakes, !table.waiting().isEmpty()));
+          }
+        });
   }
 
   /**
@@ -344,8 +384,12 @@ public final class TypedTables {
    * a long transaction, in which the lock of {@code ALTER TABLE} would block readers until the
    * commit.
    */
-  public void addLater(TableColumns table, ColumnPlan plan) throws SQLException {
-    review.added(table, plan, extend(table, plan, true));
+  public void addLater(TableColumns table, ColumnPlan own) throws SQLException {
+    tenants.add(
+        table,
+        own,
+        List.of(),
+        (plan, namesakes) -> review.added(table, plan, extend(table, plan, namesakes, true)));
   }
 
   /**
@@ -354,7 +398,8 @@ public final class TypedTables {
    *
    * @param mustWait whether to postpone adding the columns without trying it now
    */
-  private List<FieldColumn> extend(TableColumns present, ColumnPlan plan, boolean mustWait)
+  private List<FieldColumn> extend(
+      TableColumns present, ColumnPlan plan, NamesakeColumns namesakes, boolean mustWait)
       throws SQLException {
     Map<String, ColumnType> wanted = plan.fields();
     Namespace namespace = present.namespace();
@@ -367,7 +412,7 @@ public final class TypedTables {
     List<FieldColumn> prepared = new ArrayList<>(declaredColumns.claim(present, fields.keySet()));
     prepared.forEach(it -> fields.remove(it.field()));
     List<FieldColumn> added = new ArrayList<>();
-    for (FieldColumn column : plan.marked(columns(namespace, fields, taken))) {
+    for (FieldColumn column : plan.marked(columns(namespace, fields, taken, namesakes))) {
       String name = naming.plainName(column.field());
       FieldColumn chosen =
           taken.contains(name) && catalog.of(table).stream().noneMatch(it -> it.name().equals(name))
@@ -443,7 +488,16 @@ public final class TypedTables {
     if (!its.childTables().isEmpty()) {
       found.add(
           new ChildTables(
-              connection, dialect, namespace, shape, its, names, planner, review, skipped));
+              connection,
+              dialect,
+              namespace,
+              shape,
+              its,
+              names,
+              planner,
+              tenants,
+              review,
+              skipped));
     }
     if (hasHistory(namespace) && !pausedHistories.contains(namespace)) {
       HistoryTable history = history(namespace, shape);

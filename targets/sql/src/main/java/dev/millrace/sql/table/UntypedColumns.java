@@ -35,7 +35,7 @@ record UntypedColumns(
     for (Map.Entry<FieldColumn, Optional<ColumnType>> each : types.entrySet()) {
       FieldColumn column = each.getKey();
       Optional<ColumnType> type = each.getValue();
-      if (table.present().contains(column) && !change(table, column, type)) {
+      if (table.present().contains(column) && !change(table, column, type, true)) {
         catalog.retype(table.name(), column.field(), column.type());
         warnings.staysText(table, column);
       } else if (type.isPresent()) {
@@ -46,7 +46,17 @@ record UntypedColumns(
     }
   }
 
-  private boolean change(TableColumns table, FieldColumn column, Optional<ColumnType> type)
+  /** Gives a column that still has no values a type. Returns false if that is refused now. */
+  boolean offer(TableColumns table, FieldColumn column, ColumnType type) throws SQLException {
+    boolean isChanged = change(table, column, Optional.of(type), false);
+    if (isChanged) {
+      new ColumnCatalog(dialect, connection).retype(table.name(), column.field(), type);
+    }
+    return isChanged;
+  }
+
+  private boolean change(
+      TableColumns table, FieldColumn column, Optional<ColumnType> type, boolean valuesWait)
       throws SQLException {
     String declared = dialect.columnValues().definition(column.type());
     if (type.map(dialect.columnValues()::definition).filter(declared::equals).isPresent()) {
@@ -63,7 +73,7 @@ record UntypedColumns(
       return false;
     }
     Optional<Refusal> refusal = exclusive.attempt(table.name(), statements);
-    if (refusal.isPresent() && !refusal.get().needsPerson()) {
+    if (valuesWait && refusal.isPresent() && !refusal.get().needsPerson()) {
       // A long query must not decide the type for good, so the collection waits for its end.
       exclusive.require(table.name(), statements);
       return true;
