@@ -39,7 +39,7 @@ public final class FieldArgument {
   }
 
   /** Reads a value of {@code --reveal}. Its treatment has no meaning. */
-  public static Field parseRevealed(String text) {
+  static Field parseRevealed(String text) {
     return parse(REVEAL, text, Treatment.MASK);
   }
 

@@ -57,7 +57,7 @@ public final class HiddenFields {
   }
 
   private static Field withDatabase(Field rule, PipelineConfig pipeline) {
-    String name = pipeline.source().database().orElseThrow() + "." + rule.collections();
+    String name = pipeline.source().database().map(it -> it + ".").orElse("") + rule.collections();
     return new Field(name, rule.path(), rule.treatment());
   }
 
@@ -145,6 +145,8 @@ public final class HiddenFields {
 
   /** A rule for {@code shop.users} is recorded for {@code users} too, and must be given once. */
   private List<Field> spelledOnce() {
-    return required.stream().filter(it -> !required.contains(withDatabase(it, pipeline))).toList();
+    return pipeline.source().database().isEmpty()
+        ? required
+        : required.stream().filter(it -> !required.contains(withDatabase(it, pipeline))).toList();
   }
 }

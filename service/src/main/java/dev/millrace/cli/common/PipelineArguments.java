@@ -6,6 +6,7 @@ import dev.millrace.config.ConfigProblem;
 import dev.millrace.config.ConfigResult;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
+import dev.millrace.internal.advice.Shell;
 import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
 import dev.millrace.settings.Addresses;
@@ -64,6 +65,14 @@ public final class PipelineArguments {
   private @Nullable String database;
 
   @Option(
+      names = "--databases",
+      paramLabel = "NAME",
+      split = ",",
+      description =
+          "Copy several databases, or all; * matches any text. In other options, orders then means that collection in each database, and north.orders means one. Default: one database.")
+  private List<String> databases = new ArrayList<>();
+
+  @Option(
       names = "--collections",
       paramLabel = "NAME",
       split = ",",
@@ -112,7 +121,7 @@ public final class PipelineArguments {
       names = {"-p", "--pipeline"},
       paramLabel = "NAME",
       description =
-          "The name under which the resume position is stored. Default: made from the database's name, and with --views from a view's name too.")
+          "The name under which the resume position is stored. Default: made from the database's name, and with --views from a view's name too; with --databases, the word databases.")
   private @Nullable String name;
 
   /** Chosen once, because a command may read its configuration repeatedly. */
@@ -224,6 +233,15 @@ public final class PipelineArguments {
     }
   }
 
+  /** Returns a hint if {@code --database} has a valid name that probably means several. */
+  public Optional<String> hintAtDatabases() {
+    return Optional.ofNullable(database)
+        .filter(it -> it.equals("all") || it.contains(","))
+        .map(it ->
+            "--database %1$s means one database of that name. For several, write --databases %1$s."
+                .formatted(Shell.word(it)));
+  }
+
   /** Whether {@code --hash} is given, and the environment lacks its key. */
   public boolean lacksHashKey(Map<String, String> environment) {
     return privateFields.lacksKey(environment);
@@ -235,11 +253,29 @@ public final class PipelineArguments {
    * @param earlier the private fields of the last run
    */
   public void refuseAmbiguousFields(Set<Namespace> copied, List<Field> earlier) {
+    several()
+        .ifPresent(it -> {
+          it.refuseAmbiguous(stripped(excluded), copied);
+          it.refuseAmbiguous(privateFields.collections(), copied);
+        });
     privateFields
         .ambiguity(copied.stream().map(Namespace::collection).sorted().toList(), earlier)
         .ifPresent(it -> {
           throw CommandFailure.usage(it);
         });
+  }
+
+  /** Reads a value of {@code --reveal}, which names collections as the other options do. */
+  public Field revealed(String text) {
+    Field field = FieldArgument.parseRevealed(text);
+    return new Field(collectionsOfRule(field.collections()), field.path(), field.treatment());
+  }
+
+  private String collectionsOfRule(String name) {
+    return several()
+        .filter(_ -> !name.equals(FieldArgument.ALL))
+        .map(it -> it.qualified(name))
+        .orElse(name);
   }
 
   /**
@@ -299,6 +335,10 @@ public final class PipelineArguments {
       Map<String, String> environment,
       Consumer<ConfigDraft> finish,
       Function<ViewPipelineNames, String> nameOfViews) {
+    if (!databases.isEmpty() && !views.isEmpty()) {
+      throw CommandFailure.usage(
+          "--views needs one database: use --database instead of --databases");
+    }
     ConfigDraft draft = new ConfigDraft(environment);
     if (collections.isEmpty() || views.isEmpty()) {
       if (name == null && defaultName == null && !views.isEmpty()) {
@@ -324,7 +364,9 @@ public final class PipelineArguments {
   }
 
   private String nameOfCollections() {
-    return pipelineName(database() + choice(database()).address().nameSuffix());
+    return several().isPresent()
+        ? DatabaseSelection.PIPELINE
+        : pipelineName(database() + choice(database()).address().nameSuffix());
   }
 
   private ViewPipelineNames viewNames(Map<String, String> environment) {
@@ -405,17 +447,24 @@ public final class PipelineArguments {
     } else {
       draft.set("source.uri", source);
     }
-    draft.set("source.database", copied);
-    draft.set("source.collections", stripped(collections));
-    draft.set(
-        "source.exclude",
-        excluded.stream().map(String::strip).filter(it -> !it.isEmpty()).toList());
+    List<String> leftOut = stripped(excluded).stream().filter(it -> !it.isEmpty()).toList();
+    Optional<DatabaseSelection> several = several();
+    if (several.isEmpty()) {
+      draft.set("source.database", copied);
+      draft.set("source.collections", stripped(collections));
+      draft.set("source.exclude", leftOut);
+    } else if (choice.address().nameSuffix().isEmpty()) {
+      several.get().writeTo(draft, stripped(collections), leftOut);
+    } else {
+      throw CommandFailure.usage(
+          "TARGET names one database, but --databases copies several. Remove the name from its path, and rename single databases with --set namespaces.OLD=NEW");
+    }
     draft.set("source.views", stripped(views));
     draft.set("source.scan", scan ? "always" : "auto");
     if (scanEvery != null) {
       draft.set("source.scan_every", scanEvery);
     }
-    privateFields.writeTo(draft, environment);
+    privateFields.writeTo(draft, environment, this::collectionsOfRule);
     choice.writeTo(draft);
     Target configured = read(draft).pipelines().getLast().target();
     String file = "%s-%s-%s.db".formatted(pipeline, choice.type().name(), hash(choice.identity()));
@@ -478,15 +527,35 @@ public final class PipelineArguments {
     return new ConfigProblem(argument, problem.found(), problem.expected());
   }
 
+  private Optional<DatabaseSelection> several() {
+    return databases.isEmpty() ? Optional.empty() : Optional.of(DatabaseSelection.of(databases));
+  }
+
+  /** Returns the database to copy, or {@code *} for several. */
   private String database() {
     Optional<String> problem = source.isEmpty() ? Optional.of("empty") : MongoUri.fault(source);
     if (problem.isPresent()) {
       throw CommandFailure.usage(
           "SOURCE is %s; write %s".formatted(problem.get(), MongoUri.EXPECTED));
     }
-    return Optional.ofNullable(database)
-        .or(() -> MongoUri.database(source))
-        .orElseThrow(() -> CommandFailure.usage("SOURCE names no database: add --database NAME"));
+    if (!databases.isEmpty()) {
+      if (database != null) {
+        throw CommandFailure.usage("give either --database or --databases");
+      }
+      return "*";
+    }
+    String one =
+        Optional.ofNullable(database)
+            .or(() -> MongoUri.database(source))
+            .orElseThrow(() ->
+                CommandFailure.usage(
+                    "SOURCE names no database: add --database NAME, or --databases all"));
+    if (one.contains("*")) {
+      throw CommandFailure.usage(
+          "--database and the path of SOURCE take one name. For several databases, write --databases "
+              + (one.equals("*") ? "all" : Shell.word(Passwords.hidden(one))));
+    }
+    return one;
   }
 
   /**

@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
@@ -89,13 +90,22 @@ public final class PrivateOptions {
     return !hashed.isEmpty() && environment.getOrDefault(KEY_VARIABLE, "").isEmpty();
   }
 
-  /** Adds the rules to the draft's last pipeline. The draft gets only the name of the key. */
-  void writeTo(ConfigDraft draft, Map<String, String> environment) {
+  /** The names and patterns of collections in the rules. */
+  List<String> collections() {
+    return rules().stream().map(Field::collections).toList();
+  }
+
+  /**
+   * Adds the rules to the draft's last pipeline. The draft gets only the name of the key.
+   *
+   * @param inFile converts the name of a collection to the form that the file needs
+   */
+  void writeTo(ConfigDraft draft, Map<String, String> environment, UnaryOperator<String> inFile) {
     Map<List<String>, List<String>> paths = new LinkedHashMap<>();
     for (Field rule : rules()) {
       List<String> key = new ArrayList<>(List.of("source", "private"));
       if (!rule.collections().equals(FieldArgument.ALL)) {
-        key.addAll(List.of("collections", rule.collections()));
+        key.addAll(List.of("collections", inFile.apply(rule.collections())));
       }
       key.add(rule.treatment().name().toLowerCase(Locale.ROOT));
       paths.computeIfAbsent(key, any -> new ArrayList<>()).add(rule.path());

@@ -9,7 +9,6 @@ import dev.millrace.cli.common.ExitCode;
 import dev.millrace.cli.common.HiddenFields;
 import dev.millrace.cli.common.PipelineOwners;
 import dev.millrace.cli.common.PrivateOptions;
-import dev.millrace.config.CollectionNames;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.internal.Throttling;
@@ -21,7 +20,6 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
-import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
 import dev.millrace.owner.OwnSource;
 import dev.millrace.owner.OwnerMessages;
@@ -353,9 +351,7 @@ final class CopyCheck {
   }
 
   /**
-   * Returns an error message if there is no collection to copy, or if a name in {@code
-   * --collections} matches none. Unlike {@code millrace run}, a copy does not wait for collections
-   * to be created.
+   * See {@link NothingToCopy}.
    *
    * @param overwritten with {@code --overwrite}, the snapshot progress of the earlier copy. Its
    *     collections count as found even if they no longer exist, because the user wants their rows
@@ -364,21 +360,7 @@ final class CopyCheck {
   private Optional<String> nothingToCopy(Set<Namespace> existing, CopyState overwritten) {
     Set<Namespace> found = new TreeSet<>(existing);
     found.addAll(overwritten.collections().keySet());
-    Optional<String> database = pipeline.source().database();
-    for (String wanted : pipeline.source().collections()) {
-      List<String> spellings = CollectionNames.withAndWithoutDatabase(List.of(wanted), database);
-      if (found.stream().noneMatch(it -> NamePattern.matchesAny(spellings, it.collection()))) {
-        return Optional.of(
-            "database %s has no collection to copy that matches %s: correct --collections"
-                .formatted(database.orElseThrow(), wanted));
-      }
-    }
-    if (found.isEmpty()) {
-      return Optional.of(
-          "database %s does not exist, or has only views, time series and excluded collections: correct its name or --exclude. If it was emptied after an earlier copy, the target still has that copy's rows, and --overwrite DELETES them"
-              .formatted(database.orElseThrow()));
-    }
-    return Optional.empty();
+    return NothingToCopy.reason(pipeline.source(), found);
   }
 
   private static String line(Finding finding) {

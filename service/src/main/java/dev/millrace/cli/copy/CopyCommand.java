@@ -44,7 +44,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "copy",
     description = {
-      "Copies a database into a target, without a configuration file.",
+      "Copies one or more databases into a target, without a configuration file.",
       "Checks both sides, copies all that the source has at the start, and prints a summary. The same command resumes after an interruption, and later brings the target up to date: it then also deletes what was deleted in the source. It only reads the source."
     },
     exitCodeList = {
@@ -61,7 +61,8 @@ import picocli.CommandLine.Option;
       "  ./millrace copy \"$MONGO_URI\" shop.db",
       "  ./millrace copy \"$MONGO_URI\" shop.db --follow --exclude 'sessions,tmp_*'",
       "  ./millrace copy \"$MONGO_URI\" shop.db --mask email --omit users:password",
-      "  ./millrace copy \"$MONGO_URI\" shop.db --collections '*' --views sales"
+      "  ./millrace copy \"$MONGO_URI\" shop.db --collections '*' --views sales",
+      "  ./millrace copy \"$MONGO_URI\" tenants.db --databases 'tenant_*'"
     })
 public final class CopyCommand implements Callable<Integer> {
   private static final Duration STOP_WITHIN = Duration.ofSeconds(25);
@@ -115,6 +116,7 @@ public final class CopyCommand implements Callable<Integer> {
             .orElseThrow(() -> CommandFailure.usage("--retry-for needs " + Values.DURATION));
     logging.useLog(LogConfig.DEFAULT, LogConfig.Level.ERROR);
     MillraceConfig config = configuration();
+    arguments.hintAtDatabases().ifPresent(console.err()::println);
     console.err().println("Checking the source and the target");
     // No pipeline starts unless all pass.
     List<Part> parts =
@@ -164,8 +166,7 @@ public final class CopyCommand implements Callable<Integer> {
     PipelineConfig pipeline = config.pipelines().getFirst();
     console.advice().about(pipeline.name());
     CopyCheck.Passed checked =
-        new CopyCheck(config, revealed.stream().map(FieldArgument::parseRevealed).toList())
-            .run(overwrite);
+        new CopyCheck(config, revealed.stream().map(arguments::revealed).toList()).run(overwrite);
     arguments.refuseAmbiguousFields(checked.collections(), checked.hiddenBefore());
     if (!checked.before().collections().keySet().containsAll(checked.collections())) {
       arguments.underNameOfCollections(console.environment()).ifPresent(this::refuseRevealingViews);

@@ -67,6 +67,7 @@ public final class InitCommand implements Callable<Integer> {
           "The file sets `%1$s: true`, which `copy` does not by default. Queries can then get other answers from new tables or indexes, also from those that $out replaces. To continue a copy that ran without it, remove that line, or delete the file and write it again with --set %1$s=false.%n",
           flag);
     }
+    arguments.hintAtDatabases().ifPresent(out::println);
     out.printf("Wrote %s. Next:%n", file);
     draft
         .missingVariables()

@@ -136,6 +136,39 @@ class InitCommandTest {
         .isNotEqualTo(written(SOURCE, "a.db", "--database", "bör").name());
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          --databases all                                     | ''
+          --databases a,t_*                                   | a.* t_*.*
+          --databases a,b --collections orders,fs.files       | a.orders b.orders a.fs.files b.fs.files
+          --databases a,t_* --collections t_1.orders,*.users  | t_1.orders a.users t_*.users
+          """)
+  void selectsCollectionsOfSeveralDatabases(String options, String collections) throws IOException {
+    PipelineConfig pipeline = written((SOURCE + " a.db " + options).split(" "));
+
+    assertThat(pipeline.name()).isEqualTo("databases");
+    assertThat(pipeline.source().database()).isEmpty();
+    assertThat(String.join(" ", pipeline.source().collections())).isEqualTo(collections);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "a.db --database t_*, --databases 't_*'",
+    "a.db --database a --databases b, either",
+    "a.db --databases a.b, --databases: found",
+    "a.db --databases all --views open, --views needs one database",
+    "mongodb://host/archive --databases all, namespaces"
+  })
+  void explainsWhatSeveralDatabasesNeed(String arguments, String advice) {
+    Ran ran = init((SOURCE + " " + arguments).split(" "));
+
+    assertThat(ran.code()).isEqualTo(2);
+    assertThat(ran.err()).contains(advice);
+  }
+
   @Test
   void namesThePipelineOfViewsAfterAViewUnlessThatMovesThem() throws IOException {
     String target = folder.resolve("a.db").toString();
