@@ -65,9 +65,11 @@ final class RealTime {
           "verify.audit.Session",
           "verify.audit.Turn",
           // Records or shows when something happened, or how long it takes.
+          "cli.copy.CopyCommand",
           "cli.run.RunningProgram",
           "cli.status.StoredStatus",
           "cli.verify.BackgroundVerifications",
+          "cli.verify.VerifyCommand",
           "engine.pipeline.SupervisorRequests",
           "engine.pipeline.SupervisorStatus",
           "targets.mongodb.cutover.CutoverRecord",

@@ -102,7 +102,9 @@ public record TargetTraits(
     LIMITS_CONNECTIONS,
 
     /** The process may exit when the pipeline ends, as in a shell pipe. */
-    ENDS_WITH_ITS_READER
+    ENDS_WITH_ITS_READER,
+    /** {@code tables upgrade --retype} works beside the running pipeline, so no advice stops it. */
+    RETYPES_WHILE_RUNNING
   }
 
   /** A later release may add components, so a plugin uses the {@code with…} methods. */

@@ -3,6 +3,8 @@ package dev.millrace.engine;
 import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
+import dev.millrace.sink.parts.TypeNotice;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -16,4 +18,5 @@ public record LastRun(
     Term term,
     CopyView copy,
     long deadLetters,
-    Map<Namespace, Map<MissingField, Long>> missingValues) {}
+    Map<Namespace, Map<MissingField, Long>> missingValues,
+    List<TypeNotice> typeNotices) {}

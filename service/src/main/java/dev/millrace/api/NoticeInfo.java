@@ -11,4 +11,5 @@ public record NoticeInfo(
     String text, List<String> headings, List<List<String>> rows, String shortText, String list) {
   public static final String POSTPONED_CHANGES = "postponed_changes";
   public static final String MISSING_VALUES = "missing_values";
+  public static final String COLUMN_TYPES = "column_types";
 }

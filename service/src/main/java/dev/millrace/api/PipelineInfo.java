@@ -27,6 +27,7 @@ public record PipelineInfo(
     Optional<Long> deadLetters,
     List<MissingValueReport.Entry> missingValues,
     List<PostponedChange> postponedChanges,
+    List<ColumnTypeNotice> columnTypes,
     long restarts,
     long retries,
     Optional<String> position,
@@ -58,6 +59,13 @@ public record PipelineInfo(
   public record Time(Map<String, Double> shares, Optional<String> slowestTable) {}
 
   public record PostponedChange(String code, String message) {}
+
+  /**
+   * @param state {@code changed} or {@code needs_command}
+   * @param time when the type has changed
+   */
+  public record ColumnTypeNotice(
+      String collection, String field, String state, Optional<String> time, String message) {}
 
   public record View(
       String name,

@@ -4,6 +4,7 @@ import dev.millrace.health.RecordReader.Reading;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
+import dev.millrace.verify.RetypedFields;
 import dev.millrace.verify.RowId;
 import dev.millrace.verify.record.VerifyRecord;
 import java.util.Map;
@@ -52,7 +53,7 @@ final class KeptFindings {
    * @param continuesRun whether the reading before was in the same run. The stored record then has
    *     nothing new
    */
-  synchronized VerifyRecord adopt(Reading reading, boolean continuesRun) {
+  synchronized VerifyRecord adopt(Reading reading, RetypedFields retyped, boolean continuesRun) {
     StoredRecords records = reading.records();
     stored = reading.verified();
     VerifyRecord newest = isUnsaved || continuesRun ? findings : stored;
@@ -63,6 +64,7 @@ final class KeptFindings {
                 newest
                     .after(it.copy())
                     .within(reading.scope())
+                    .withoutRetyped(retyped)
                     .withoutCounted(records.missingValues()))
             .orElse(VerifyRecord.NONE);
     return findings;
@@ -74,12 +76,15 @@ final class KeptFindings {
    * @param ofRun the missing values that would be forgotten with the present run
    */
   void review(
-      VerifyRecord adopted, Reading reading, Map<Namespace, Map<MissingField, Long>> ofRun) {
+      VerifyRecord adopted,
+      Reading reading,
+      Map<Namespace, Map<MissingField, Long>> ofRun,
+      RetypedFields retyped) {
     // Store new findings first, because the recheck also needs the source.
-    save(adopted, reading, ofRun);
+    save(adopted, reading, ofRun, retyped);
     Map<RowId, BsonValue> noted = adopted.notedRows();
     VerifyRecord left = noted.isEmpty() ? adopted : adopted.without(reader.resolved(noted));
-    save(left, reading, ofRun);
+    save(left, reading, ofRun, retyped);
     synchronized (this) {
       // A comparison that has ended meanwhile knows better, and has asked for the next reading.
       if (findings.equals(adopted)) {
@@ -90,13 +95,16 @@ final class KeptFindings {
   }
 
   private void save(
-      VerifyRecord found, Reading reading, Map<Namespace, Map<MissingField, Long>> ofRun) {
+      VerifyRecord found,
+      Reading reading,
+      Map<Namespace, Map<MissingField, Long>> ofRun,
+      RetypedFields retyped) {
     VerifyRecord next =
         reading
             .records()
             .checkpoint()
             .map(Checkpoint::copy)
-            .map(found.withMissingValues(ofRun)::after)
+            .map(found.withMissingValues(ofRun, retyped)::after)
             .orElse(found);
     if (reading.canKeepVerified() && !next.equals(stored)) {
       reader.save(next);

@@ -88,9 +88,12 @@ public final class RecordWatch {
     return pipeline.now().isElsewhere() ? VerifyRecord.NONE : kept.findings();
   }
 
-  /** Whether the pipeline runs, and the records of its start are neither read nor unreadable. */
+  /** Whether the pipeline runs, and no reading has ended since its start or its last retype. */
   public synchronized boolean isAwaited() {
-    return isOutdated && pipeline.now().isRunning();
+    Moment now = pipeline.now();
+    Attempt before = last;
+    boolean hasRetyped = before != null && !before.began().retyped().includes(now.retyped());
+    return (isOutdated || hasRetyped) && now.isRunning();
   }
 
   /** Reads because a start begins: another process or a command may have changed the records. */
@@ -198,7 +201,11 @@ public final class RecordWatch {
     }
     pipeline.found(reading.records(), began);
     VerifyRecord adopted = show(reading, began);
-    kept.review(adopted, reading, began.isRunning() ? uncounted(reading.records()) : Map.of());
+    kept.review(
+        adopted,
+        reading,
+        began.isRunning() ? uncounted(reading.records()) : Map.of(),
+        began.retyped());
   }
 
   private synchronized VerifyRecord show(RecordReader.Reading reading, Moment began) {
@@ -207,6 +214,7 @@ public final class RecordWatch {
     isOutdated = false;
     return kept.adopt(
         reading,
+        began.retyped(),
         before != null
             && began.isRunning()
             && before.began().isRunning()

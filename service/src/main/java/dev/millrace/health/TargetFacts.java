@@ -6,7 +6,9 @@ import dev.millrace.engine.supervisor.Supervisor;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
+import dev.millrace.sink.parts.TypeNotice;
 import dev.millrace.table.MissingValues;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -88,6 +90,19 @@ public record TargetFacts(Supervisor pipeline, Optional<RecordWatch> watch) {
               (name, counts) -> all.raiseTo(name, counted.containsKey(name) ? Map.of() : counts));
     }
     return all;
+  }
+
+  /**
+   * Those of the last run outlast an outage. A stop on request ends them, because it is the time
+   * for the command that changes a column.
+   */
+  public List<TypeNotice> typeNotices() {
+    if (pipeline.hasOpenRun()) {
+      return pipeline.typeNotices();
+    }
+    return pipeline.stopInForce().isPresent() || hasNoPosition()
+        ? List.of()
+        : pipeline.lastRun().map(LastRun::typeNotices).orElse(List.of());
   }
 
   /** Adds the values that older rows lack, as the target and {@code verify} have counted them. */

@@ -7,6 +7,7 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.internal.oplog.OplogForecast;
+import dev.millrace.verify.RetypedFields;
 import java.util.Map;
 
 /** A {@link RecordWatch}'s access to its pipeline. Thread-safe. */
@@ -17,8 +18,10 @@ interface WatchedPipeline {
    * @param runs how many runs have begun
    * @param changes how many changes the target has stored
    * @param isShortOfOplog whether the pipeline is stopped on request, and its position in danger
+   * @param retyped empty while the pipeline does not run
    */
-  record Moment(PipelineState state, long runs, long changes, boolean isShortOfOplog) {
+  record Moment(
+      PipelineState state, long runs, long changes, boolean isShortOfOplog, RetypedFields retyped) {
     boolean isRunning() {
       return state instanceof PipelineState.Running;
     }
@@ -55,7 +58,8 @@ interface WatchedPipeline {
             pipeline.state(),
             pipeline.runs(),
             pipeline.metrics().events(),
-            pipeline.stopInForce().isPresent() && left >= 0 && left < OplogForecast.SHORT_SECONDS);
+            pipeline.stopInForce().isPresent() && left >= 0 && left < OplogForecast.SHORT_SECONDS,
+            RetypedFields.of(pipeline.typeNotices()));
       }
 
       @Override

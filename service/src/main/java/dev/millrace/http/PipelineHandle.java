@@ -143,7 +143,7 @@ public interface PipelineHandle {
     return List.of();
   }
 
-  /** See {@link Supervisor#typeNotices}. */
+  /** The columns whose types have changed recently, or need a command to change. */
   default List<TypeNotice> typeNotices() {
     return List.of();
   }

@@ -20,8 +20,10 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Reason;
 import dev.millrace.progress.Wording;
+import dev.millrace.sink.parts.TypeNotice;
 import dev.millrace.source.CopyPlan;
 import dev.millrace.source.internal.oplog.OplogForecast;
+import dev.millrace.table.MissingValues;
 import dev.millrace.verify.MissingValueReport;
 import dev.millrace.verify.audit.AuditView;
 import java.time.Duration;
@@ -101,6 +103,7 @@ final class PipelineHealth {
             this::sharedIds,
             this::deadLetters,
             this::missingValues,
+            this::valuesAsText,
             this::failingAudit);
     if (ofTarget.isPresent()) {
       return ofState.map(it -> both(ofTarget.get(), it)).orElse(ofTarget.get());
@@ -283,7 +286,11 @@ final class PipelineHealth {
   }
 
   private static String andMore(int all) {
-    return all == 1 ? "" : " (and %s)".formatted(Wording.counted(all - 1, "more collection"));
+    return andMore(all, "collection");
+  }
+
+  private static String andMore(int all, String noun) {
+    return all == 1 ? "" : " (and %s)".formatted(Wording.counted(all - 1, "more " + noun));
   }
 
   private Optional<HealthInfo> differingRows() {
@@ -345,9 +352,9 @@ final class PipelineHealth {
   }
 
   private Optional<HealthInfo> missingValues() {
-    List<MissingValueReport.Entry> fields =
-        new MissingValueReport(pipeline.missingValues()).entries();
-    long count = fields.stream().mapToLong(MissingValueReport.Entry::count).sum();
+    List<MissingValueReport.Field> fields =
+        new MissingValueReport(pipeline.missingValues()).fields().toList();
+    long count = fields.stream().mapToLong(MissingValueReport.Field::count).sum();
     return fields.stream()
         .findFirst()
         .map(it ->
@@ -357,21 +364,35 @@ final class PipelineHealth {
                     .formatted(
                         Wording.counted(count, "value"),
                         fields.size() == 1 ? "in" : "for example in",
-                        it.field(),
+                        it.path(),
                         it.collection()),
-                missingValueAdvice()));
+                missingValueAdvice(it)));
   }
 
-  private String missingValueAdvice() {
+  private String missingValueAdvice(MissingValueReport.Field field) {
     boolean isOfVerify =
         pipeline.verified().collections().values().stream()
             .anyMatch(it -> !it.missingValues().isEmpty());
-    return "The notice of each field has the remedy."
-        + (isStopped()
-            ? ""
-            : " To change a column, run `millrace stop` first, and `millrace start` afterwards.")
-        + " To accept numbers in a text column, give the field the type text in the setting `types`."
-        + (isOfVerify ? " To count them again, run `millrace verify`." : "");
+    return new RetypeAdvice(pipeline, field.collection()).forMissing(field.cause().in(field.path()))
+        + (isOfVerify
+            ? " After you have corrected documents, `millrace verify` counts again."
+            : "");
+  }
+
+  private Optional<HealthInfo> valuesAsText() {
+    List<TypeNotice> needed =
+        pipeline.typeNotices().stream().filter(TypeNotice.Needed.class::isInstance).toList();
+    return needed.stream()
+        .findFirst()
+        .map(it ->
+            new HealthInfo(
+                NEEDS_YOU,
+                "queries compare the values of field %s of %s as text%s"
+                    .formatted(
+                        MissingValues.shown(it.field()),
+                        it.collection(),
+                        andMore(needed.size(), "field")),
+                new RetypeAdvice(pipeline, it.collection()).forText(it.field())));
   }
 
   private Optional<HealthInfo> failingAudit() {

@@ -146,7 +146,7 @@ public final class SupervisedPipeline implements PipelineHandle {
 
   @Override
   public List<TypeNotice> typeNotices() {
-    return supervisor.typeNotices();
+    return facts.typeNotices();
   }
 
   @Override

@@ -15,7 +15,9 @@ import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Position;
+import dev.millrace.sink.parts.TypeNotice;
 import dev.millrace.source.internal.views.ViewState;
+import dev.millrace.table.MissingValues;
 import dev.millrace.verify.MissingValueReport;
 import java.time.Duration;
 import java.time.Instant;
@@ -67,6 +69,7 @@ final class Views {
         postponedChanges(pipeline, shown)
             .map(it -> new PipelineInfo.PostponedChange(it.code(), it.message()))
             .toList(),
+        pipeline.typeNotices().stream().map(it -> columnType(it, shown)).toList(),
         metrics.restarts(),
         metrics.retries(),
         delivered.map(shown::position),
@@ -109,6 +112,26 @@ final class Views {
         .map(it -> shown == Disclosure.ALL || it.code().isEmpty() ? it : disclosed(it, shown));
   }
 
+  private static PipelineInfo.ColumnTypeNotice columnType(TypeNotice notice, Disclosure shown) {
+    return new PipelineInfo.ColumnTypeNotice(
+        notice.collection().toString(),
+        MissingValues.shown(notice.field()),
+        switch (notice) {
+          case TypeNotice.Changed _ -> "changed";
+          case TypeNotice.Needed _ -> "needs_command";
+        },
+        notice instanceof TypeNotice.Changed it
+            ? Optional.of(toSecond(it.time()))
+            : Optional.empty(),
+        findingOf(notice, shown).message());
+  }
+
+  /** Millrace's own notices quote no data. A plugin's, which has no parts, might. */
+  private static Finding findingOf(TypeNotice notice, Disclosure shown) {
+    Finding finding = notice.finding();
+    return finding.parts() == null ? disclosed(finding, shown) : finding;
+  }
+
   /** A finding whose message is replaced loses its parts, because they hold the same words. */
   private static Finding disclosed(Finding finding, Disclosure shown) {
     String message = shown.message(finding.code(), finding.message());
@@ -120,11 +143,17 @@ final class Views {
   static List<NoticeInfo> notices(PipelineHandle pipeline, Disclosure shown) {
     List<Remark> postponed =
         postponedChanges(pipeline, shown).map(it -> Warning.from(it).message()).toList();
-    return Stream.concat(
+    List<Remark> types =
+        pipeline.typeNotices().stream()
+            .map(it -> Warning.from(findingOf(it, shown)).message())
+            .toList();
+    return Stream.of(
             notices(NoticeInfo.POSTPONED_CHANGES, postponed),
             notices(
                 NoticeInfo.MISSING_VALUES,
-                new MissingValueReport(pipeline.missingValues()).remarks()))
+                new MissingValueReport(pipeline.missingValues()).remarks()),
+            notices(NoticeInfo.COLUMN_TYPES, types))
+        .flatMap(it -> it)
         .toList();
   }
 

@@ -180,7 +180,7 @@ paths:
   /api/pipelines/{name}/notices:
     parameters: [{$ref: "#/components/parameters/pipeline"}]
     get:
-      summary: Postponed changes and missing values for people, with each advice once
+      summary: Postponed changes, missing values and new column types for people, with each advice once
       responses:
         "200": {description: JSON}
         "404": {$ref: "#/components/responses/refused"}

@@ -81,6 +81,7 @@ class OtherVersionsTest {
         ",'copy':{'active':true},'audit':{}",
         ",'copy':{'active':true,'collections':[{}],'commit':{},'edits':{},'summary':{}}",
         ",'audit':{'collections':[{}]},'missing_values':[{}],'postponed_changes':[{}]",
+        ",'column_types':[{}]",
         ",'new':{'a':[1.5,null]},'copy':{'new':1,'commit':{'new':true}}"
       })
   void statusReadsWhatItKnowsAndPassesEverythingOnAsJson(String more) {

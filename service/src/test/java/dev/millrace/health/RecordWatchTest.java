@@ -5,14 +5,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
+import dev.millrace.model.Finding;
 import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
 import dev.millrace.model.Term;
+import dev.millrace.sink.parts.TypeNotice;
+import dev.millrace.verify.Findings;
+import dev.millrace.verify.RetypedFields;
 import dev.millrace.verify.RowId;
 import dev.millrace.verify.record.VerifyRecord;
+import dev.millrace.verify.record.VerifyRecordJson;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -33,6 +41,7 @@ class RecordWatchTest {
   private long runs = 1;
   private long changes;
   private boolean isShortOfOplog;
+  private final List<TypeNotice> retypes = new ArrayList<>();
   private long nanos;
   private final RecordWatch watch = new RecordWatch(servers, servers, work::add, () -> nanos);
 
@@ -91,7 +100,7 @@ class RecordWatchTest {
 
     @Override
     public Moment now() {
-      return new Moment(state, runs, changes, isShortOfOplog);
+      return new Moment(state, runs, changes, isShortOfOplog, RetypedFields.of(retypes));
     }
 
     @Override
@@ -208,6 +217,75 @@ class RecordWatchTest {
         .hasEntrySatisfying(
             large,
             it -> assertThat(it.missingValues()).isEqualTo(Map.of(MissingField.of("total"), 3L)));
+  }
+
+  private void retype(Namespace collection, String field, long seconds) {
+    retypes.add(
+        new TypeNotice.Changed(
+            collection, field, Instant.ofEpochSecond(seconds, 1_500), Finding.ok("")));
+  }
+
+  private void verifyAt(long seconds, Map<MissingField, Long> missing) {
+    Findings found =
+        new Findings(Set.of(ORDERS), 0, 9, Map.of(), 0, 0, 0, true, 0, Map.of(ORDERS, missing));
+    finish(watch.add(VerifyRecord.of(found, Map.of(), Instant.ofEpochSecond(seconds))));
+  }
+
+  private Set<MissingField> keptFields(Namespace collection) {
+    VerifyRecord stored =
+        VerifyRecordJson.read(VerifyRecordJson.write(servers.stored)).orElseThrow();
+    return Optional.ofNullable(stored.collections().get(collection))
+        .map(it -> it.missingValues().keySet())
+        .orElse(Set.of());
+  }
+
+  private void restart() {
+    servers.stored = VerifyRecordJson.read(VerifyRecordJson.write(servers.stored)).orElseThrow();
+    servers.ofRun = Map.of();
+    runs++;
+    assertThat(readsAfter(HOURS)).isTrue();
+  }
+
+  @Test
+  void aRetypeDropsOnlyWhatVerifyHasCountedInItsFieldBeforeIt() {
+    MissingField total = MissingField.of("total");
+    MissingField zip = MissingField.of("zip");
+    verifyAt(10, Map.of(total, 5L, zip, 1L));
+
+    retype(ORDERS, "total", 20);
+    assertThat(watch.isAwaited()).isTrue();
+    assertThat(readsAfter(Duration.ZERO)).as("without a change or a pause").isTrue();
+    assertThat(watch.isAwaited()).isFalse();
+    assertThat(keptFields(ORDERS)).containsOnly(zip);
+
+    verifyAt(19, Map.of(total, 3L));
+    assertThat(keptFields(ORDERS)).as("it began before the retype").isEmpty();
+    verifyAt(21, Map.of(total, 2L));
+    restart();
+    assertThat(keptFields(ORDERS)).containsOnly(total);
+  }
+
+  @Test
+  void keepsWhatARunHasCountedAfterARetype() {
+    Namespace large = new Namespace("shop", "large");
+    retype(large, "total", 20);
+    servers.ofRun = Map.of(large, Map.of(MissingField.of("total"), 2L));
+    readsAfter(Duration.ZERO);
+    restart();
+    assertThat(keptFields(large)).hasSize(1);
+
+    retype(large, "total", 30);
+    restart();
+    assertThat(keptFields(large)).isEmpty();
+  }
+
+  @Test
+  void aRetypeKeepsACountThatCanIncludeOtherFields() {
+    verifyAt(10, Map.of(MissingField.of("votes.*"), 5L));
+    retype(ORDERS, "votes.2026", 20);
+    readsAfter(Duration.ZERO);
+
+    assertThat(keptFields(ORDERS)).hasSize(1);
   }
 
   @Test

@@ -16,6 +16,7 @@ import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
 import dev.millrace.settings.Secret;
+import dev.millrace.sink.parts.TypeNotice;
 import dev.millrace.testing.Patience;
 import dev.millrace.testing.Repository;
 import java.io.IOException;
@@ -44,6 +45,18 @@ import org.junit.jupiter.api.io.TempDir;
  * the files again.
  */
 class ApiAnswersTest {
+  private static final List<TypeNotice> TYPE_NOTICES =
+      List.of(
+          new TypeNotice.Changed(
+              new Namespace("shop", "users"),
+              "zip",
+              Instant.parse("2026-01-01T00:00:00.123Z"),
+              Warning.of("MR-TEST", "column {column} is now text", "zip").finding()),
+          new TypeNotice.Needed(
+              new Namespace("shop", "users"),
+              "rank",
+              Warning.of("MR-TEST", "column {column} sorts as text", "rank").finding()));
+
   private static final String TOKEN = "hunter2-hunter2";
   private static final String SHOP = "api/pipelines/shop/";
   private static final Path ANSWERS =
@@ -92,6 +105,7 @@ class ApiAnswersTest {
     shop.missingValues =
         Map.of(new Namespace("shop", "users"), Map.of(MissingField.of("age"), 1_234L));
     shop.postponedChanges = List.of(Finding.warning("MR-TEST", "a view is in the way"));
+    shop.typeNotices = TYPE_NOTICES;
     bare.state = new PipelineState.Starting(2, "the target is away");
     start(Patience.LIMIT);
 
@@ -137,9 +151,20 @@ class ApiAnswersTest {
         Stream.of("a", "b", "c")
             .map(it -> Warning.of("MR-TEST", "table {table} waits", it).finding())
             .toList();
+    shop.typeNotices = TYPE_NOTICES;
     start(Patience.LIMIT);
     get(SHOP + "notices");
     assertAnswers("notices");
+  }
+
+  @Test
+  void reviewsTypesOnlyOnRequest() throws Exception {
+    start(Patience.LIMIT);
+    get("api/pipelines", "api/pipelines?records=read");
+    assertThat(shop.typeReviews).hasValue(0);
+
+    get("api/pipelines?types=review");
+    assertThat(shop.typeReviews).hasValue(1);
   }
 
   @Test

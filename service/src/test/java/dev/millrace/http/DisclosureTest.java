@@ -18,6 +18,7 @@ import dev.millrace.model.Position;
 import dev.millrace.model.Reason;
 import dev.millrace.model.Term;
 import dev.millrace.settings.Secret;
+import dev.millrace.sink.parts.TypeNotice;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Patience;
 import dev.millrace.verify.audit.AuditView;
@@ -153,6 +154,12 @@ class DisclosureTest {
     }
     shop.recorder().became(new PipelineState.Stopped(REJECTION));
     shop.postponedChanges = List.of(Finding.warning("MR-TEST", "a trigger refuses " + SECRET));
+    shop.typeNotices =
+        List.of(
+            new TypeNotice.Needed(
+                new Namespace("shop", "users"),
+                "votes." + SECRET + "@example.org",
+                Finding.warning("MR-TEST", "a plugin quotes " + SECRET)));
     List<CopyView.Collection> collections = new ArrayList<>();
     for (Reason.Kind kind :
         List.of(Reason.Kind.OTHER, Reason.Kind.SWEEP_REFUSED, Reason.Kind.SNAPSHOT_DUE)) {

@@ -15,6 +15,7 @@ import dev.millrace.model.Finding;
 import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Reason;
+import dev.millrace.sink.parts.TypeNotice;
 import dev.millrace.verify.audit.AuditView;
 import java.time.Duration;
 import java.time.Instant;
@@ -73,6 +74,34 @@ class PipelineHealthTest {
     assertThat(verdict())
         .startsWith("needs_you: shop.orders is suspended")
         .endsWith("it is locked");
+  }
+
+  @Test
+  void namesTheRemedyOfTheFieldThatLacksValues() {
+    pipeline.missingValues = Map.of(ORDERS, Map.of(MissingField.of("zip code"), 2L));
+    assertThat(verdict())
+        .contains(
+            "run `millrace stop`, `millrace tables upgrade --retype 'shop.orders.zip code'` and `millrace start`");
+    pipeline.stopOnRequest();
+    assertThat(verdict()).contains("--retype").doesNotContain("`millrace stop`");
+
+    pipeline.missingValues = Map.of(ORDERS, Map.of(MissingField.Cause.MAPPING.in("zip"), 2L));
+    assertThat(verdict()).contains("`millrace rebuild shop.orders`").doesNotContain("--retype");
+  }
+
+  @Test
+  void aNewTypeIsWellButOneThatNeedsACommandIsNot() {
+    Finding text = Finding.ok("a column");
+    pipeline.typeNotices = List.of(new TypeNotice.Changed(ORDERS, "zip", Instant.EPOCH, text));
+    assertThat(verdict()).startsWith("well");
+
+    pipeline.typeNotices = List.of(new TypeNotice.Needed(ORDERS, "total", text));
+    assertThat(verdict())
+        .startsWith("needs_you: queries compare the values of field total of shop.orders as text")
+        .contains("`millrace tables upgrade --retype shop.orders.total`");
+
+    pipeline.typeNotices = List.of(new TypeNotice.Needed(ORDERS, "votes.ann@example.org", text));
+    assertThat(verdict()).contains("field votes.*", "shop.orders.FIELD").doesNotContain("ann@");
   }
 
   @Test

@@ -18,6 +18,7 @@ import dev.millrace.model.Finding;
 import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
+import dev.millrace.sink.parts.TypeNotice;
 import dev.millrace.source.internal.views.ViewState;
 import dev.millrace.verify.RowId;
 import dev.millrace.verify.audit.AuditView;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.bson.BsonInt32;
 
@@ -43,6 +45,8 @@ final class ShownPipeline implements PipelineHandle {
   volatile Optional<AuditView> audit = Optional.empty();
   volatile Map<Namespace, Map<MissingField, Long>> missingValues = Map.of();
   volatile List<Finding> postponedChanges = List.of();
+  volatile List<TypeNotice> typeNotices = List.of();
+  final AtomicInteger typeReviews = new AtomicInteger();
   volatile List<ViewState> views = List.of();
   final List<CopyRequest> asked = new CopyOnWriteArrayList<>();
   volatile Predicate<DeadLetter> accepts = any -> true;
@@ -166,6 +170,16 @@ final class ShownPipeline implements PipelineHandle {
   @Override
   public List<Finding> postponedChanges() {
     return postponedChanges;
+  }
+
+  @Override
+  public List<TypeNotice> typeNotices() {
+    return typeNotices;
+  }
+
+  @Override
+  public void reviewTypes() {
+    typeReviews.incrementAndGet();
   }
 
   @Override

@@ -33,7 +33,7 @@ public record MissingValueReport(Map<Namespace, Map<MissingField, Long>> counts)
         .toList();
   }
 
-  private Stream<Field> fields() {
+  public Stream<Field> fields() {
     List<Field> all = new ArrayList<>();
     counts.forEach((name, byCause) ->
         MissingValues.byField(byCause)
@@ -49,7 +49,8 @@ public record MissingValueReport(Map<Namespace, Map<MissingField, Long>> counts)
         .orElseThrow();
   }
 
-  private record Field(Namespace collection, String path, Cause cause, long count) {
+  /** One field, with the first of its causes. */
+  public record Field(Namespace collection, String path, Cause cause, long count) {
     Remark remark() {
 
       return new Remark(

@@ -12,6 +12,8 @@ import dev.millrace.engine.pipeline.SupervisorStatus;
 import dev.millrace.internal.log.CodedLog;
 import dev.millrace.model.Failure;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.parts.Retyping;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -92,7 +94,8 @@ final class StatusPublisher {
             run.opened().term(),
             run.copy(),
             sink.parts().deadLetters(),
-            sink.parts().missingValues());
+            sink.parts().missingValues(),
+            sink.parts().retyping().map(Retyping::typeNotices).orElse(List.of()));
     status = status.afterRun(keepsView ? ended.copy() : CopyView.NONE, ended);
   }
 

@@ -29,6 +29,7 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.settings.Values;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -127,6 +128,7 @@ public final class CopyCommand implements Callable<Integer> {
     HeldWarnings held = logging.holdWarnings(config.log());
     parts.forEach(it -> held.omit(it.checked().warnings()));
     OutOfMemoryExit.useExitCode(ExitCode.OUT_OF_MEMORY);
+    Instant began = Instant.now();
     RunningProgram program = start(config.with(parts.stream().map(Part::pipeline).toList()));
     SignalHook onSignal = new SignalHook(() -> interrupted(program, held));
     onSignal.install();
@@ -140,7 +142,7 @@ public final class CopyCommand implements Callable<Integer> {
                   : "Copying",
               program.url());
       List<CopySummary> summaries =
-          parts.stream().map(it -> await(it, program, retryLimit, held)).toList();
+          parts.stream().map(it -> await(it, program, began, retryLimit, held)).toList();
       printHeld(held, summaries);
       PrintStream out = isPipe(config) ? console.err() : console.out();
       config.pipelines().forEach(it -> NameList.print(it, out, all -> all));
@@ -206,7 +208,7 @@ public final class CopyCommand implements Callable<Integer> {
   }
 
   private CopySummary await(
-      Part part, RunningProgram program, Duration retryLimit, HeldWarnings held) {
+      Part part, RunningProgram program, Instant began, Duration retryLimit, HeldWarnings held) {
     Supervisor pipeline =
         program.supervisors().stream()
             .filter(it -> it.name().equals(part.pipeline().name()))
@@ -223,7 +225,7 @@ public final class CopyCommand implements Callable<Integer> {
         });
       }
       return new CopySteps(part.config(), pipeline, watch)
-          .run(part.checked(), overwrite, console.err()::println);
+          .run(part.checked(), overwrite, began, console.err()::println);
     } catch (CommandFailure | MillraceException e) {
       console.advice().about(pipeline.name());
       throw e;
@@ -293,6 +295,7 @@ public final class CopyCommand implements Callable<Integer> {
   private void printHeld(HeldWarnings held, List<CopySummary> summaries) {
     List<Remark> warnings = new ArrayList<>(held.release());
     summaries.forEach(it -> it.columns().removeCovered(warnings));
+    summaries.forEach(it -> it.types().removeCovered(warnings));
     // A new printer measures the terminal, which is too costly for each poll of a blocked copy.
     if (!warnings.isEmpty()) {
       new NoticePrinter(console.err()).print("WARN ", warnings);

@@ -21,6 +21,7 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.TableView;
 import dev.millrace.wiring.Wiring;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -49,9 +50,12 @@ final class CopySteps {
 
   /**
    * Waits for the pending changes and the snapshots, retries the dead letters, and waits for the
-   * columns that the target has yet to add.
+   * columns that the target has yet to add or to retype.
+   *
+   * @param began a time before the pipeline's start
    */
-  CopySummary run(CopyCheck.Passed checked, boolean overwrite, Consumer<String> warn) {
+  CopySummary run(
+      CopyCheck.Passed checked, boolean overwrite, Instant began, Consumer<String> warn) {
     watch.ask(pipeline::catchUp);
     // Warn if a setting has changed that applies to existing rows only after a new snapshot (a
     // "lasting" setting). The former values are in the checkpoint. This check cannot run before
@@ -77,7 +81,8 @@ final class CopySteps {
       }
       progress = watch.awaitSnapshots();
     }
-    watch.awaitPostponedChanges();
+    watch.awaitColumnTypes();
+    CopiedTypes types = CopiedTypes.since(began, pipeline.typeNotices());
     return new CopySummary(
         config,
         progress,
@@ -85,7 +90,8 @@ final class CopySteps {
         storedProgress(),
         pipeline.metrics().collections(),
         rejected,
-        columnGaps(progress));
+        columnGaps(progress),
+        types);
   }
 
   /** Finds the values that the target's typed columns lack, although their rows were copied. */

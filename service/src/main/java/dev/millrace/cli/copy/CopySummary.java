@@ -38,7 +38,8 @@ record CopySummary(
     CopyState after,
     Map<Namespace, CollectionActivity> activity,
     Map<Namespace, Rejected> rejected,
-    ColumnGaps columns) {
+    ColumnGaps columns,
+    CopiedTypes types) {
 
   /** The dead letters of one collection. */
   record Rejected(long count, DeadLetter example) {
@@ -79,6 +80,9 @@ record CopySummary(
     if (all.stream().anyMatch(it -> !it.columns.isEmpty())) {
       return " Some columns are incomplete.";
     }
+    if (all.stream().anyMatch(it -> it.types.needsCommand())) {
+      return " Some columns need another type.";
+    }
     return all.stream().allMatch(it -> it.gaps().isEmpty()) ? " The target is up to date." : "";
   }
 
@@ -102,6 +106,7 @@ record CopySummary(
         .forEach(it -> byName.put(it.namespace(), row(it)));
     rows.addAll(byName.values());
     Table.print(rows, out);
+    types.print(out);
     columns.print(out);
   }
 

@@ -140,10 +140,31 @@ final class CopyWatch implements AutoCloseable {
    * exited, no process is left to add them.
    */
   void awaitPostponedChanges() {
+    awaitPostponedChanges(() -> {});
+  }
+
+  /** As {@link #awaitPostponedChanges()}, after the target has looked for fields with new types. */
+  void awaitColumnTypes() {
+    awaitPostponedChanges(pipeline::reviewTypes);
+  }
+
+  /**
+   * @param request is repeated after a restart, because the new sink does not know it
+   */
+  private void awaitPostponedChanges(Runnable request) {
     awaitsTables = true;
-    for (List<Finding> left = pipeline.postponedChanges();
-        !left.isEmpty() || !(pipeline.state() instanceof PipelineState.Running);
-        left = pipeline.postponedChanges()) {
+    long requestedRun = -1;
+    while (true) {
+      long run = pipeline.runs();
+      if (run != requestedRun && isRunning(run)) {
+        request.run();
+        requestedRun = run;
+      }
+      List<Finding> left = pipeline.postponedChanges();
+      // Ask afterwards, because a run that has just ended reports no changes.
+      if (left.isEmpty() && isRunning(requestedRun)) {
+        return;
+      }
       if (!left.isEmpty() && left.stream().noneMatch(it -> it.level() == Finding.Level.OK)) {
         noteError();
         if (isOutOfTime()) {
@@ -153,6 +174,12 @@ final class CopyWatch implements AutoCloseable {
       }
       pause();
     }
+  }
+
+  private boolean isRunning(long run) {
+    return pipeline.state() instanceof PipelineState.Running
+        && pipeline.hasOpenRun()
+        && pipeline.runs() == run;
   }
 
   private boolean isSettled(CopyView view) {

@@ -10,12 +10,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Prints a pipeline's missing values and postponed changes, as its instance has grouped them. */
+/** Prints a pipeline's notices, as its instance has grouped them. */
 record NoticeStatus(String pipeline, List<NoticeInfo> notices, Listing listing) {
 
   static void print(
       PipelineInfo pipeline, RunningInstance instance, Optional<Secret> token, Listing listing) {
-    if (pipeline.missingValues().isEmpty() && pipeline.postponedChanges().isEmpty()) {
+    if (pipeline.missingValues().isEmpty()
+        && pipeline.postponedChanges().isEmpty()
+        && pipeline.columnTypes().isEmpty()) {
       return;
     }
     NoticeStatus status =
@@ -28,6 +30,10 @@ record NoticeStatus(String pipeline, List<NoticeInfo> notices, Listing listing) 
         NoticeInfo.POSTPONED_CHANGES,
         "changes of tables are postponed",
         pipeline.postponedChanges().stream().map(it -> it.message()));
+    status.printList(
+        NoticeInfo.COLUMN_TYPES,
+        "fields have new types",
+        pipeline.columnTypes().stream().map(it -> it.message()));
   }
 
   /**

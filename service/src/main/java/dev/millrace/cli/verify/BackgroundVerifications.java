@@ -109,8 +109,10 @@ public final class BackgroundVerifications implements Verifications {
           Comparison comparison =
               Comparison.open(
                   new Wiring(config), pipeline, PATIENCE, limiters.apply(pipeline), progress)) {
+        Instant began = Instant.now();
         Findings found = comparison.verification().run();
-        VerifyRecord kept = VerifyRecord.of(found, comparison.verification().unexpected(found));
+        VerifyRecord kept =
+            VerifyRecord.of(found, comparison.verification().unexpected(found), began);
         results.accept(pipeline.name(), kept);
         VerificationResult result =
             new VerificationResult(found, pipeline.source().noun(), Instant.now());

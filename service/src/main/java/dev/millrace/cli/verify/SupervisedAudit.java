@@ -10,6 +10,7 @@ import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.source.internal.ScanLimiter;
+import dev.millrace.verify.RetypedFields;
 import dev.millrace.verify.VerificationParts;
 import dev.millrace.verify.audit.Audit;
 import dev.millrace.verify.audit.AuditSettings;
@@ -92,6 +93,11 @@ public final class SupervisedAudit implements AuditedPipeline {
   @Override
   public Map<Namespace, Map<MissingField, Long>> missingValues() {
     return supervisor.missingValues();
+  }
+
+  @Override
+  public RetypedFields retyped() {
+    return RetypedFields.of(supervisor.typeNotices());
   }
 
   @Override

@@ -32,6 +32,7 @@ import dev.millrace.verify.Verification;
 import dev.millrace.verify.record.VerifyRecord;
 import dev.millrace.wiring.Wiring;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -295,6 +296,7 @@ public final class VerifyCommand implements Callable<Integer> {
         if (!ids.isEmpty()) {
           return compareDocuments(config, one, verification, refresh, begun);
         }
+        Instant began = Instant.now();
         Findings found = verification.run(choice(one));
         progress.end();
         if (found.undelivered() > 0) {
@@ -303,12 +305,15 @@ public final class VerifyCommand implements Callable<Integer> {
         }
         VerifyReport report = new VerifyReport(one.name(), one.source().noun(), found, begun);
         report.examples(console.err());
-        VerifyRecord result = VerifyRecord.of(found, verification.unexpected(found));
+        VerifyRecord result = VerifyRecord.of(found, verification.unexpected(found), began);
         if (repair) {
           requestRepair(report, refresh);
           long repaired = verification.countRepaired(found.differing());
           report.repaired(repaired);
-          result = repaired == found.differing().size() ? VerifyRecord.of(found, Map.of()) : result;
+          result =
+              repaired == found.differing().size()
+                  ? VerifyRecord.of(found, Map.of(), began)
+                  : result;
         } else if (options.hasAddresses() && found.repairable() > 0) {
           console
               .err()

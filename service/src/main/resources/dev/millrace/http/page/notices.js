@@ -3,9 +3,14 @@ import { get, pipelinePath, Poll } from "./api.js";
 import { $, fill, fromTemplate, make, setChildren, setMessage, setText } from "./dom.js";
 import { counted } from "./format.js";
 
-const noticesInBrief = ({ postponed_changes: postponed, missing_values: missing }) => [
+// The leader can be an older release, which does not report the types of columns.
+const typesOf = (p, state) => (p.column_types ?? []).filter(it => it.state === state).length;
+
+const noticesInBrief = ({ postponed_changes: postponed, missing_values: missing }, needed, changed) => [
   postponed.length && counted(postponed.length, "table") + " with postponed changes",
-  missing.length && "Columns lack " + counted(missing.reduce((sum, it) => sum + it.count, 0), "value")].filter(Boolean).join(". ");
+  missing.length && "Columns lack " + counted(missing.reduce((sum, it) => sum + it.count, 0), "value"),
+  needed && counted(needed, "column") + " to retype",
+  changed && counted(changed, "column") + " with a new type"].filter(Boolean).join(". ");
 
 const showGroup = (node, { text, headings, rows }) => {
   const hasNumbers = headings.map((_, column) => rows.every(row => /^[\d,]+$/.test(row[column])));
@@ -32,10 +37,13 @@ export class Notices {
   }
 
   update(p) {
-    const all = p.postponed_changes.length + p.missing_values.length;
+    const needed = typesOf(p, "needs_command");
+    const changed = typesOf(p, "changed");
+    const all = p.postponed_changes.length + p.missing_values.length + needed + changed;
     this.node.hidden = !all;
+    this.node.classList.toggle("warn", all > changed);
     setText($("summary strong", this.node), counted(all, "notice"));
-    setText($("summary span", this.node), noticesInBrief(p));
+    setText($("summary span", this.node), noticesInBrief(p, needed, changed));
     if (all && this.node.open) this.poll.ifOlderThan(1900);
   }
 }

@@ -13,6 +13,7 @@ public interface SqlTarget extends TargetWithColumns {
     TargetTraits traits =
         TargetWithColumns.super
             .traits()
+            .with(TargetTraits.Flag.RETYPES_WHILE_RUNNING)
             .withNamedCollections(Map.of("sink.collections", rules.named().keySet()));
     return rules.hasHistory() ? traits.withHistories(it -> rules.of(it).history()) : traits;
   }

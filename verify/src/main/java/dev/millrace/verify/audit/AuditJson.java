@@ -39,6 +39,9 @@ final class AuditJson {
             .append("urgency", new BsonString(audit.urgency().name()))
             .append("differences", array(audit.differences()))
             .append("repaired", array(audit.repaired()));
+    if (audit.retypedMillis() > 0) {
+      stored.append("retyped_millis", new BsonInt64(audit.retypedMillis()));
+    }
     audit
         .pass()
         .ifPresent(it ->
@@ -71,7 +74,8 @@ final class AuditJson {
               part(stored, "last")
                   .map(it -> new Result(instant(it, "ended"), tally(it), proof(it))),
               differences(stored.getArray("differences")),
-              differences(stored.getArray("repaired"))));
+              differences(stored.getArray("repaired")),
+              stored.getNumber("retyped_millis", new BsonInt64(0)).longValue()));
     } catch (RuntimeException e) {
       // The driver throws many kinds of exception for a damaged text.
       return Optional.empty();

@@ -5,9 +5,11 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
+import dev.millrace.sink.parts.TypeNotice;
 import dev.millrace.verify.ComparedCollection;
 import dev.millrace.verify.PassEnd;
 import dev.millrace.verify.RangeComparison;
+import dev.millrace.verify.RetypedFields;
 import dev.millrace.verify.audit.CollectionAudit.Room;
 import dev.millrace.verify.audit.CollectionAudit.Urgency;
 import java.util.Collections;
@@ -119,6 +121,22 @@ final class AuditResults {
     if (!audit.equals(audits.put(name, audit))) {
       unsaved.add(name);
     }
+  }
+
+  /** Drops the counts that these retypes have outdated. Returns whether any of them was new. */
+  boolean retyped(RetypedFields retyped) {
+    boolean hasNew = false;
+    for (TypeNotice.Changed change : retyped.changes()) {
+      Namespace name = change.collection();
+      CollectionAudit before = audits.get(name);
+      if (before != null && before.retypedMillis() < retyped.lastMillis(name)) {
+        CollectionAudit after = before.withoutRetyped(name, retyped);
+        missingValues.recounted(name, before, after);
+        put(name, after);
+        hasNew = true;
+      }
+    }
+    return hasNew;
   }
 
   /** How many more differences of a collection can be listed. */

@@ -3,6 +3,7 @@ package dev.millrace.verify.audit;
 import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
+import dev.millrace.verify.RetypedFields;
 import dev.millrace.verify.VerificationParts;
 import java.util.List;
 import java.util.Map;
@@ -49,5 +50,9 @@ public interface AuditedPipeline {
   /** The values that columns lack, as the sink counts them. */
   default Map<Namespace, Map<MissingField, Long>> missingValues() {
     return Map.of();
+  }
+
+  default RetypedFields retyped() {
+    return RetypedFields.NONE;
   }
 }

@@ -1,7 +1,9 @@
 package dev.millrace.verify.audit;
 
+import dev.millrace.model.Namespace;
 import dev.millrace.table.Proof;
 import dev.millrace.verify.Place;
+import dev.millrace.verify.RetypedFields;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,6 +24,7 @@ import java.util.function.UnaryOperator;
  * @param last the last complete pass
  * @param differences the listed rows that still differ
  * @param repaired the last rows that became equal again, by any means; oldest first
+ * @param retypedMillis the time of the last retype whose counts were dropped; 0 if there was none
  */
 public record CollectionAudit(
     String identity,
@@ -29,7 +32,8 @@ public record CollectionAudit(
     Optional<Pass> pass,
     Optional<Result> last,
     List<ConfirmedDifference> differences,
-    List<ConfirmedDifference> repaired) {
+    List<ConfirmedDifference> repaired,
+    long retypedMillis) {
   private static final int MAX_REPAIRED = 200;
 
   /** Limits the stored text. A key can be as large as a document. */
@@ -38,6 +42,17 @@ public record CollectionAudit(
   public CollectionAudit {
     differences = List.copyOf(differences);
     repaired = List.copyOf(repaired);
+  }
+
+  /** Creates the audit of a collection that has had no retype. */
+  public CollectionAudit(
+      String identity,
+      Urgency urgency,
+      Optional<Pass> pass,
+      Optional<Result> last,
+      List<ConfirmedDifference> differences,
+      List<ConfirmedDifference> repaired) {
+    this(identity, urgency, pass, last, differences, repaired, 0);
   }
 
   /** Why a collection is compared before others; the most urgent comes first. */
@@ -105,7 +120,7 @@ public record CollectionAudit(
   }
 
   CollectionAudit with(Urgency next) {
-    return new CollectionAudit(identity, next, pass, last, differences, repaired);
+    return new CollectionAudit(identity, next, pass, last, differences, repaired, retypedMillis);
   }
 
   /** Advances the pass, and lists its new differences up to the limit. */
@@ -136,20 +151,27 @@ public record CollectionAudit(
         Optional.of(next.with(tally)),
         last,
         List.copyOf(listed.values()),
-        repaired);
+        repaired,
+        retypedMillis);
   }
 
   CollectionAudit finished(Instant now) {
     Result result = new Result(now, pass.orElseThrow().tally(), pass.flatMap(Pass::proof));
     return new CollectionAudit(
-        identity, Urgency.NONE, Optional.empty(), Optional.of(result), differences, repaired);
+        identity,
+        Urgency.NONE,
+        Optional.empty(),
+        Optional.of(result),
+        differences,
+        repaired,
+        retypedMillis);
   }
 
   /** Counts listed rows as dead letters from now on, because the target has rejected them. */
   CollectionAudit afterRejection(Set<String> keys) {
     List<ConfirmedDifference> left =
         differences.stream().filter(it -> !keys.contains(it.key())).toList();
-    return new CollectionAudit(identity, urgency, pass, last, left, repaired)
+    return new CollectionAudit(identity, urgency, pass, last, left, repaired, retypedMillis)
         .withTallies(it -> it.plusDeadLetters(keys));
   }
 
@@ -161,7 +183,25 @@ public record CollectionAudit(
         pass.map(it -> it.with(change.apply(it.tally()))),
         last.map(it -> it.with(change.apply(it.tally()))),
         differences,
-        repaired);
+        repaired,
+        retypedMillis);
+  }
+
+  /**
+   * Drops the missing values of the columns that have got a new type. The noted rows stay, so that
+   * a {@link NoticeReview} finds the values that the new type cannot hold either.
+   */
+  CollectionAudit withoutRetyped(Namespace name, RetypedFields retyped) {
+    return new CollectionAudit(
+            identity,
+            urgency,
+            pass,
+            last,
+            differences,
+            repaired,
+            Math.max(retypedMillis, retyped.lastMillis(name)))
+        .withTallies(
+            it -> it.withMissing(retyped.currentOf(name, it.missingValues(), retypedMillis)));
   }
 
   /**
@@ -184,6 +224,7 @@ public record CollectionAudit(
         pass.map(it -> it.with(it.tally().plusUnlisted(-unlisted, 0))),
         pass.isPresent() ? last : last.map(it -> it.with(it.tally().plusUnlisted(-unlisted, 0))),
         List.copyOf(left.values()),
-        all.subList(Math.max(0, all.size() - MAX_REPAIRED), all.size()));
+        all.subList(Math.max(0, all.size() - MAX_REPAIRED), all.size()),
+        retypedMillis);
   }
 }

@@ -24,6 +24,24 @@ final class MissingValueEstimates {
     beforeLastPass.compute(name, (any, earlier) -> beforePass.remove(name));
   }
 
+  /** Call it when the counts of the passes were lowered between two turns. */
+  synchronized void recounted(Namespace name, CollectionAudit before, CollectionAudit after) {
+    before
+        .last()
+        .ifPresent(it ->
+            recounted(
+                name,
+                it.tally().missingValues(),
+                after.last().orElseThrow().tally().missingValues()));
+    before
+        .pass()
+        .ifPresent(it ->
+            recounted(
+                name,
+                it.tally().missingValues(),
+                after.pass().orElseThrow().tally().missingValues()));
+  }
+
   /**
    * Records that a review has lowered the counts of a pass. The pass then covers no more than these
    * of the target's counts, or it would hide the next value that the target counts.

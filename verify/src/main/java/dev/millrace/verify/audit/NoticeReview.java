@@ -8,7 +8,6 @@ import dev.millrace.verify.RowId;
 import dev.millrace.verify.audit.CollectionAudit.Urgency;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.bson.BsonValue;
@@ -53,18 +52,8 @@ final class NoticeReview {
     if (!context.isCurrent(collection)) {
       return;
     }
-    noteRecount(before.last().map(it -> it.tally()), after.last().map(it -> it.tally()));
-    noteRecount(before.pass().map(it -> it.tally()), after.pass().map(it -> it.tally()));
+    context.results().missingValues().recounted(name, before, after);
     context.save(name, needsPass ? after.with(Urgency.CHANGED) : after);
-  }
-
-  private void noteRecount(Optional<Tally> before, Optional<Tally> after) {
-    if (before.isPresent() && after.isPresent()) {
-      context
-          .results()
-          .missingValues()
-          .recounted(name, before.get().missingValues(), after.get().missingValues());
-    }
   }
 
   private Tally withPresentDeadLetters(Tally tally) {

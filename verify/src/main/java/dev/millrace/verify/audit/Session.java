@@ -85,6 +85,9 @@ final class Session {
       context.throttle().pause(IDLE);
       return true;
     }
+    if (results.retyped(context.pipeline().retyped())) {
+      context.save();
+    }
     Optional<ComparedCollection> toReview =
         nextReview(it -> !it.differences().isEmpty(), reviewed, context.settings().every(ROUTINE));
     if (toReview.isPresent() && !attempt(toReview.get(), () -> review(toReview.get()))) {

@@ -104,6 +104,10 @@ public record Tally(
     return with(deadLetters, sum.of(Namespace.NONE), noted.plusLacking(keys));
   }
 
+  Tally withMissing(Map<MissingField, Long> counts) {
+    return with(deadLetters, counts, noted);
+  }
+
   Tally withoutMissing() {
     return with(deadLetters, Map.of(), noted.withoutLacking());
   }

@@ -6,7 +6,9 @@ import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.MissingValues;
 import dev.millrace.verify.Findings;
+import dev.millrace.verify.RetypedFields;
 import dev.millrace.verify.RowId;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -23,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What {@code verify} has found wrong, by collection. A finding is dropped only on evidence: a
- * later comparison of the collection, a recheck of the row, or a new snapshot.
+ * later comparison of the collection, a recheck of the row, a new snapshot, or a retype of the
+ * column.
  *
  * @param collections the record of one comparison also has those in which it has found nothing
  */
@@ -42,6 +45,7 @@ public record VerifyRecord(Map<Namespace, Found> collections) {
    *     again
    * @param unnoted how many further rows differ
    * @param missingValues the values that queries miss, by field
+   * @param countedMillis only a retype after this time outdates those counts; 0 if it is unknown
    * @param isWhole whether the whole collection was compared, so that earlier findings are outdated
    * @param origin empty until it is looked up
    */
@@ -49,6 +53,7 @@ public record VerifyRecord(Map<Namespace, Found> collections) {
       Map<String, BsonValue> noted,
       long unnoted,
       Map<MissingField, Long> missingValues,
+      long countedMillis,
       boolean isWhole,
       Optional<Origin> origin) {
     public long rows() {
@@ -69,7 +74,12 @@ public record VerifyRecord(Map<Namespace, Found> collections) {
           .forEach(it -> both.put(it.getKey(), it.getValue()));
       // The later rows may be among those that were only counted.
       long rows = Math.max(rows(), later.rows());
-      return new Found(both, Math.max(0, rows - both.size()), missingValues, isWhole, origin);
+      return new Found(
+          both, Math.max(0, rows - both.size()), missingValues, countedMillis, isWhole, origin);
+    }
+
+    private Found withMissingValues(Map<MissingField, Long> counts, long millis) {
+      return new Found(noted, unnoted, counts, millis, isWhole, origin);
     }
   }
 
@@ -104,8 +114,9 @@ public record VerifyRecord(Map<Namespace, Found> collections) {
 
   /**
    * @param rows those of the differing rows that need a person
+   * @param began when the comparison began
    */
-  public static VerifyRecord of(Findings found, Map<RowId, BsonValue> rows) {
+  public static VerifyRecord of(Findings found, Map<RowId, BsonValue> rows, Instant began) {
     Map<Namespace, Found> all = new HashMap<>(ofRows(rows).collections);
     for (Namespace name : found.complete() ? found.compared() : Set.<Namespace>of()) {
       Optional<Found> its = Optional.ofNullable(all.get(name));
@@ -115,6 +126,7 @@ public record VerifyRecord(Map<Namespace, Found> collections) {
               its.map(Found::noted).orElse(Map.of()),
               its.map(Found::unnoted).orElse(0L),
               found.missingValues().getOrDefault(name, Map.of()),
+              began.toEpochMilli(),
               true,
               Optional.empty()));
     }
@@ -140,7 +152,7 @@ public record VerifyRecord(Map<Namespace, Found> collections) {
     noted.forEach((name, its) ->
         all.put(
             name,
-            new Found(its, unnoted.getOrDefault(name, 0L), Map.of(), false, Optional.empty())));
+            new Found(its, unnoted.getOrDefault(name, 0L), Map.of(), 0, false, Optional.empty())));
     return new VerifyRecord(all);
   }
 
@@ -172,8 +184,9 @@ public record VerifyRecord(Map<Namespace, Found> collections) {
       all.put(
           now,
           hasSameRows
-              ? new Found(it.noted, it.unnoted, it.missingValues, it.isWhole, origin)
-              : new Found(it.noted, 0, Map.of(), it.isWhole, origin));
+              ? new Found(
+                  it.noted, it.unnoted, it.missingValues, it.countedMillis, it.isWhole, origin)
+              : new Found(it.noted, 0, Map.of(), 0, it.isWhole, origin));
     });
     all.values().removeIf(Found::isEmpty);
     return new VerifyRecord(all);
@@ -199,19 +212,35 @@ public record VerifyRecord(Map<Namespace, Found> collections) {
             String field = MissingValues.shown(key.path());
             return covered.getOrDefault(field, 0L) >= found.getOrDefault(field, 1L);
           });
-      return new Found(it.noted, it.unnoted, left, it.isWhole, it.origin);
+      return it.withMissingValues(left, it.countedMillis);
     });
   }
 
-  /** Adds the missing values that a run has counted, unless they are known. */
-  public VerifyRecord withMissingValues(Map<Namespace, Map<MissingField, Long>> counts) {
-    Map<Namespace, Found> all = new HashMap<>(collections);
+  /** Drops the missing values that were counted before their columns got a new type. */
+  public VerifyRecord withoutRetyped(RetypedFields retyped) {
+    return changed((name, it) ->
+        it.withMissingValues(
+            retyped.currentOf(name, it.missingValues, it.countedMillis),
+            Math.max(it.countedMillis, retyped.lastMillis(name))));
+  }
+
+  /**
+   * Adds the missing values that a run has counted, unless they are known.
+   *
+   * @param retyped the retypes that these counts already reflect
+   */
+  public VerifyRecord withMissingValues(
+      Map<Namespace, Map<MissingField, Long>> counts, RetypedFields retyped) {
+    Map<Namespace, Found> all = new HashMap<>(withoutRetyped(retyped).collections);
     counts.forEach((name, byField) -> {
-      Found it = all.getOrDefault(name, new Found(Map.of(), 0, Map.of(), false, Optional.empty()));
+      Found it =
+          all.getOrDefault(
+              name,
+              new Found(Map.of(), 0, Map.of(), retyped.lastMillis(name), false, Optional.empty()));
       MissingValues both = new MissingValues();
       both.addAll(name, byField);
       both.raiseTo(name, it.missingValues);
-      all.put(name, new Found(it.noted, it.unnoted, both.of(name), it.isWhole, it.origin));
+      all.put(name, it.withMissingValues(both.of(name), it.countedMillis));
     });
     return new VerifyRecord(all);
   }
@@ -220,7 +249,7 @@ public record VerifyRecord(Map<Namespace, Found> collections) {
     return changed((name, it) -> {
       Map<String, BsonValue> left = new LinkedHashMap<>(it.noted);
       left.keySet().removeIf(key -> resolved.contains(new RowId(name, key)));
-      return new Found(left, it.unnoted, it.missingValues, it.isWhole, it.origin);
+      return new Found(left, it.unnoted, it.missingValues, it.countedMillis, it.isWhole, it.origin);
     });
   }
 

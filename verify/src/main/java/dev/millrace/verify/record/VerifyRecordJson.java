@@ -52,6 +52,9 @@ public final class VerifyRecordJson {
         .missingValues()
         .forEach((field, count) ->
             addPair(stored, "missing_values", field.encoded(), new BsonInt64(count)));
+    if (found.countedMillis() > 0 && !found.missingValues().isEmpty()) {
+      stored.append("counted_millis", new BsonInt64(found.countedMillis()));
+    }
     if (found.unnoted() > 0) {
       stored.append("unnoted", new BsonInt64(found.unnoted()));
     }
@@ -100,6 +103,7 @@ public final class VerifyRecordJson {
         pairs(stored, "noted"),
         stored.getNumber("unnoted", new BsonInt64(0)).longValue(),
         missing,
+        stored.getNumber("counted_millis", new BsonInt64(0)).longValue(),
         stored.getBoolean("whole").getValue(),
         Optional.ofNullable(stored.get("snapshot"))
             .map(it ->

@@ -2,10 +2,14 @@ package dev.millrace.verify.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.model.Finding;
 import dev.millrace.model.MissingField;
+import dev.millrace.model.Namespace;
+import dev.millrace.sink.parts.TypeNotice;
 import dev.millrace.verify.Difference;
 import dev.millrace.verify.Place;
 import dev.millrace.verify.RepairObstacle;
+import dev.millrace.verify.RetypedFields;
 import dev.millrace.verify.audit.CollectionAudit.Pass;
 import dev.millrace.verify.audit.CollectionAudit.Room;
 import dev.millrace.verify.audit.CollectionAudit.Urgency;
@@ -115,6 +119,32 @@ class CollectionAuditTest {
     assertThat(audit.last().orElseThrow().tally().missingValues())
         .containsOnlyKeys(MissingField.Cause.NOT_CONVERTIBLE.in("state"));
     assertThat(AuditJson.write(audit)).isEqualTo(stored);
+  }
+
+  @Test
+  void aRetypeDropsTheEarlierCountsOfItsFieldOnce() {
+    Namespace orders = new Namespace("shop", "orders");
+    MissingField zip = MissingField.of("zip");
+    Pass lacking =
+        BEGUN.with(
+            Tally.NONE.plusMissing(Map.of(MissingField.of("total"), 5L, zip, 1L), List.of("1")));
+    Room room = new Room(4, 4);
+    RetypedFields retyped =
+        RetypedFields.of(
+            List.of(new TypeNotice.Changed(orders, "total", NOW.plusNanos(7), Finding.ok(""))));
+
+    CollectionAudit after =
+        NEW.advanced(lacking, List.of(), room)
+            .finished(NOW)
+            .advanced(lacking, List.of(), room)
+            .withoutRetyped(orders, retyped);
+    assertThat(after.last().orElseThrow().tally().missingValues()).containsOnlyKeys(zip);
+    assertThat(after.pass().orElseThrow().tally().missingValues()).containsOnlyKeys(zip);
+
+    CollectionAudit later =
+        after.advanced(lacking, List.of(), room).finished(NOW).with(Urgency.COUNTS);
+    assertThat(AuditJson.read(AuditJson.write(later)).orElseThrow().withoutRetyped(orders, retyped))
+        .isEqualTo(later);
   }
 
   @Test

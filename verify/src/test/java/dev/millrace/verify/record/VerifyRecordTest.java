@@ -12,6 +12,7 @@ import dev.millrace.verify.Difference;
 import dev.millrace.verify.Differing;
 import dev.millrace.verify.Findings;
 import dev.millrace.verify.RowId;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -35,7 +36,7 @@ class VerifyRecordTest {
   private static VerifyRecord recordOf(Findings found) {
     Map<RowId, BsonValue> rows = new LinkedHashMap<>();
     found.differing().forEach((row, it) -> rows.put(row, it.id()));
-    return VerifyRecord.of(found, rows);
+    return VerifyRecord.of(found, rows, Instant.EPOCH);
   }
 
   private static Findings findings(

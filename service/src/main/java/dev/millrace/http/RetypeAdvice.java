@@ -1,0 +1,37 @@
+package dev.millrace.http;
+
+import static dev.millrace.targets.TargetTraits.Flag.RETYPES_WHILE_RUNNING;
+
+import dev.millrace.model.MissingField;
+import dev.millrace.model.Namespace;
+import dev.millrace.table.ColumnAdvice;
+import dev.millrace.table.FieldRules;
+import dev.millrace.table.MissingValues;
+
+/** The advice of a verdict about one column. */
+record RetypeAdvice(PipelineHandle pipeline, Namespace collection) {
+  /** For a field that lacks values. Only one of the causes is cured by a retype. */
+  String forMissing(MissingField field) {
+    return field.cause() == MissingField.Cause.OTHER_TYPE
+        ? "If the field has a new type, %s. If its types are mixed, add =text or =json to its name."
+            .formatted(steps(field.path()))
+        : ColumnAdvice.phrase(collection, field) + ".";
+  }
+
+  /** For a {@link TypeNotice.Needed}. */
+  String forText(String field) {
+    return "To give the column the type of its values, %s. To keep the text, add =text to the field's name."
+        .formatted(steps(field));
+  }
+
+  private String steps(String field) {
+    String shown = MissingValues.shown(field);
+    boolean isHidden = FieldRules.steps(shown).contains(MissingValues.UNNAMED);
+    String command = ColumnAdvice.command(collection + "." + (isHidden ? "FIELD" : shown));
+    boolean needsStop =
+        !pipeline.config().target().traits().has(RETYPES_WHILE_RUNNING)
+            && pipeline.requestedStop().isEmpty();
+    return (needsStop ? "run `millrace stop`, `%s` and `millrace start`" : "run `%s`")
+        .formatted(command);
+  }
+}
