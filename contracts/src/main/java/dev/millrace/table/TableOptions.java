@@ -9,7 +9,6 @@ import dev.millrace.settings.Setting;
 import dev.millrace.settings.Settings;
 import dev.millrace.settings.Values;
 import dev.millrace.settings.Words;
-import dev.millrace.targets.TargetContext;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -120,9 +119,9 @@ public record TableOptions(
 
   /** As {@link #in(Settings)}, for a target that decides on {@link TableName#UNDECIDED}. */
   @Internal
-  public static TableOptions in(Settings settings, TargetContext pipeline) {
+  public static TableOptions in(Settings settings, boolean hasSeveralDatabases) {
     TableOptions options = in(settings);
-    return pipeline.severalDatabases() && !settings.has(TABLE)
+    return hasSeveralDatabases && !settings.has(TABLE)
         ? options.named(TableName.UNDECIDED)
         : options;
   }

@@ -120,6 +120,28 @@ public abstract class TenantCases extends ColumnFixture {
   }
 
   @Test
+  void resolvesACollisionOfNamesAlikeInAnUpgrade() {
+    open(tenants("{}"));
+    deliver(order("north", "{_id: 1, isGift: 'camel'}"));
+    deliver(order("south", "{_id: 1, is_gift: 'snake', isGift: 'camel'}"));
+    close();
+    upgradeAll(tenants("{snake_case: true}"));
+    assertThat(
+            lines("SELECT is_gift_ FROM north_orders UNION ALL SELECT is_gift_ FROM south_orders"))
+        .containsExactly("camel", "camel");
+  }
+
+  @Test
+  void takesANumberColumnForTextThatIsANumber() {
+    open(tenants("{}"));
+    deliver(order("north", "{_id: 1, total: 5}"));
+    deliver(order("south", "{_id: 1, total: '10.50'}"), order("west", "{_id: 1, total: 'ten'}"));
+    assertThat(types("total"))
+        .containsExactly("north_orders|number", "south_orders|number", "west_orders|text");
+    assertThat(lines("SELECT count(*) FROM south_orders WHERE total = 10.5")).containsExactly("1");
+  }
+
+  @Test
   void agreesOnColumnsThatOneBatchCreates() {
     open(tenants("{child_tables: ['items']}"));
     deliver(

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 
 /**
  * Chooses which fields of the documents get columns, and the columns' names and types, for a target
@@ -58,6 +59,8 @@ public final class ColumnChooser {
    * @param takenNames the names of all columns of the table
    * @param rows the field values of each row, by its key
    * @param replacesAll whether the table is empty, or a snapshot will replace all its rows
+   * @param others the tables of this collection's name in other databases, the oldest first. They
+   *     are needed only if there is a new column
    */
   public Choice choose(
       Namespace collection,
@@ -65,10 +68,15 @@ public final class ColumnChooser {
       List<FieldColumn> fieldColumns,
       Set<String> takenNames,
       Map<String, List<Cell>> rows,
-      boolean replacesAll) {
+      boolean replacesAll,
+      Supplier<List<NamesakeColumns.Table>> others) {
     FieldRules rules = options.rules().of(collection);
     TableColumns columns = columns(collection, table, fieldColumns, takenNames);
-    ColumnPlan plan = planner.plan(columns, List.copyOf(rows.values()), replacesAll);
+    List<List<Cell>> cells = List.copyOf(rows.values());
+    ColumnPlan own = planner.plan(columns, cells, replacesAll);
+    NamesakeColumns namesakes =
+        own.fields().isEmpty() ? NamesakeColumns.NONE : new NamesakeColumns(columns, others.get());
+    ColumnPlan plan = namesakes.applyTo(own, columns, () -> planner.examined(columns, cells));
     Map<String, ColumnType> fields = new LinkedHashMap<>(plan.fields());
     fieldColumns.forEach(it -> fields.remove(it.field()));
     // The column id stores some keys in quotes or as JSON, for example the string "7", to
@@ -81,7 +89,7 @@ public final class ColumnChooser {
     List<FieldColumn> added =
         fields.isEmpty()
             ? List.of()
-            : new NewColumns(names, rules, "")
+            : new NewColumns(names, rules, "", namesakes)
                 .columns(fields, options.declared().of(collection), takenNames);
     // plan.marked flags the columns whose types are unknown, because all their values were null.
     return new Choice(

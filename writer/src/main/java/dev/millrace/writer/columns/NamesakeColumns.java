@@ -144,14 +144,14 @@ public final class NamesakeColumns {
                     .get()
                     .flatMap(List::stream)
                     .filter(cell -> cell.field().equals(field))
-                    .allMatch(cell -> holds(type, cell)))
+                    .allMatch(cell -> holds(new FieldColumn(field, field, type), cell)))
         .orElse(own);
   }
 
-  private static boolean holds(ColumnType type, Cell cell) {
+  private static boolean holds(FieldColumn column, Cell cell) {
     return cell.value() instanceof NullValue
         || cell.value() instanceof FlattenedObject
-        || type.accepts(cell.type())
-        || type.fitted(cell) != null;
+        || column.type().accepts(cell.type())
+        || TextValues.fitted(column, cell) != null;
   }
 }

@@ -15,6 +15,7 @@ import dev.millrace.targets.Trial;
 import dev.millrace.targets.iceberg.catalog.Lake;
 import dev.millrace.targets.iceberg.commit.Contents;
 import dev.millrace.targets.iceberg.commit.LakeState;
+import dev.millrace.targets.iceberg.commit.TableNaming;
 import dev.millrace.targets.iceberg.settings.CatalogVendor;
 import dev.millrace.targets.iceberg.settings.IcebergSettings;
 import dev.millrace.targets.iceberg.settings.TableLayout;
@@ -23,10 +24,13 @@ import dev.millrace.targets.iceberg.table.SchemaEvolution;
 import dev.millrace.targets.iceberg.table.TableException;
 import dev.millrace.targets.iceberg.table.TableLabel;
 import dev.millrace.targets.iceberg.table.UpgradePlanner;
+import dev.millrace.writer.columns.FieldColumn;
+import dev.millrace.writer.columns.NamesakeColumns;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -139,7 +143,8 @@ final class IcebergCheck {
   /** Compares the names of these collections' tables and columns with the expected ones. */
   static UnexpectedNames names(
       IcebergSettings settings, Lake lake, Contents contents, Predicate<Namespace> collections) {
-    UnexpectedNames names = new UnexpectedNames(settings.tables());
+    UnexpectedNames names =
+        new UnexpectedNames(TableNaming.applied(settings, lake, contents).tables());
     for (Contents.Entry each : contents.tables()) {
       Contents.Entry entry = Objects.requireNonNullElse(each.replaces(), each);
       if (collections.test(each.collection())
@@ -159,8 +164,10 @@ final class IcebergCheck {
   }
 
   private static List<Finding> newTables(
-      IcebergSettings settings, Lake lake, List<Change.Read> documents) {
+      IcebergSettings configured, Lake lake, List<Change.Read> documents) {
     Contents contents = LakeState.in(lake).read().contents();
+    IcebergSettings settings = TableNaming.applied(configured, lake, contents);
+    Map<String, List<NamesakeColumns.Table>> namesakes = new HashMap<>();
     Set<String> taken =
         contents.tables().stream()
             .map(Contents.Entry::name)
@@ -183,6 +190,15 @@ final class IcebergCheck {
         .forEach(entry ->
             lake.find(entry.name(), entry.id())
                 .ifPresent(it -> {
+                  RowFormat format = new RowFormat(it);
+                  addNamesake(
+                      namesakes,
+                      settings,
+                      entry.collection(),
+                      format.columns().stream()
+                          .filter(format::exists)
+                          .map(format::describe)
+                          .toList());
                   new UpgradePlanner(settings, entry.collection(), it, Map.of())
                       .keptNames()
                       .ifPresent(findings::add);
@@ -212,7 +228,9 @@ final class IcebergCheck {
               Set.of(),
               Map.of(
                   CanonicalKey.of(document.id()), schemas.cells(collection, document.document())),
-              true);
+              true,
+              () -> namesakes.getOrDefault(collection.collection(), List.of()));
+      addNamesake(namesakes, settings, collection, plan.choice().added());
       names.table(collection, name);
       plan.choice()
           .added()
@@ -223,6 +241,17 @@ final class IcebergCheck {
     }
     findings.addAll(names.findings());
     return findings;
+  }
+
+  private static void addNamesake(
+      Map<String, List<NamesakeColumns.Table>> byName,
+      IcebergSettings settings,
+      Namespace collection,
+      List<FieldColumn> columns) {
+    byName
+        .computeIfAbsent(collection.collection(), _ -> new ArrayList<>())
+        .add(
+            new NamesakeColumns.Table(settings.tables().columns().rules().of(collection), columns));
   }
 
   /** Unlike the other settings, {@code partition_by} names columns instead of fields. */

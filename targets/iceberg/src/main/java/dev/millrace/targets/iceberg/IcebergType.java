@@ -61,6 +61,7 @@ public final class IcebergType implements TargetType {
     NativeLibraries.fallBackTo(lake.indexFolder());
     NativeLibraries.redirect("org.sqlite.tmpdir");
     TemporaryFolder.replaceIfReadOnly(lake.indexFolder());
-    return new IcebergTarget(catalog, lake, TableOptions.in(settings).with(columns));
+    return new IcebergTarget(
+        catalog, lake, TableOptions.in(settings, pipeline.severalDatabases()).with(columns));
   }
 }

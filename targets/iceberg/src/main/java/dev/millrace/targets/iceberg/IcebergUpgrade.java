@@ -12,6 +12,7 @@ import dev.millrace.targets.iceberg.commit.Contents;
 import dev.millrace.targets.iceberg.commit.LakeState;
 import dev.millrace.targets.iceberg.commit.PendingCommit;
 import dev.millrace.targets.iceberg.commit.TableCommitter;
+import dev.millrace.targets.iceberg.commit.TableNaming;
 import dev.millrace.targets.iceberg.commit.VacantTables;
 import dev.millrace.targets.iceberg.commit.WriterIndex;
 import dev.millrace.targets.iceberg.settings.IcebergNames;
@@ -171,7 +172,7 @@ final class IcebergUpgrade implements TableUpgrade {
   }
 
   private Optional<String> nextName(Contents contents, Contents.Entry entry) {
-    return Optional.of(settings.tableName(entry.collection()))
+    return Optional.of(TableNaming.applied(settings, lake, contents).tableName(entry.collection()))
         .filter(name -> contents.tables().stream().noneMatch(it -> it.name().equals(name)));
   }
 

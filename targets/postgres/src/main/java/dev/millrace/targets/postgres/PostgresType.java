@@ -117,7 +117,8 @@ public final class PostgresType implements TargetType {
         url,
         DatabaseLogin.in(settings, URL.key(), url.reveal()),
         settings.get(SCHEMA),
-        TableOptions.in(settings, pipeline).with(ColumnOptions.in(settings, NamedTypes.ACCEPTED)),
+        TableOptions.in(settings, pipeline.severalDatabases())
+            .with(ColumnOptions.in(settings, NamedTypes.ACCEPTED)),
         settings.get(SNAPSHOT_CONNECTIONS),
         settings.find(RECORDS_SCHEMA).orElse(settings.get(SCHEMA)),
         settings.find(READ_AHEAD_CONNECTIONS).map(OptionalInt::of).orElse(OptionalInt.empty()));

@@ -45,6 +45,8 @@ public final class NamePlanner {
   private final Map<String, List<FieldColumn>> columns;
   private final Map<String, List<Related>> related;
 
+  private final SharedColumnNames shared;
+
   /** The names that tables have after the change. */
   private final Set<String> claimed;
 
@@ -59,6 +61,7 @@ public final class NamePlanner {
     this.owners = owners;
     this.names = new TableNames(dialect, connection, config.name());
     this.known = names.known();
+    this.shared = new SharedColumnNames(config.columns().rules());
     this.columns = new ColumnCatalog(dialect, connection).all();
     RelatedTables stored = new RelatedTables(dialect, connection);
     this.related =
@@ -107,6 +110,9 @@ public final class NamePlanner {
             !next.containsKey(it.getKey())
                 && !related.containsKey(it.getValue())
                 && misnamed(it.getValue(), rules(it.getKey()), "").isEmpty());
+    if (own.keySet().stream().map(Namespace::database).distinct().count() > 1) {
+      own.forEach(this::shareLastingNames);
+    }
     List<NameChange> changes = new ArrayList<>();
     StatementQueue.of(connection)
         .together(
@@ -119,7 +125,7 @@ public final class NamePlanner {
                       namespace,
                       table,
                       next.getOrDefault(namespace, table),
-                      columnNames(table, rules(namespace), ""));
+                      columnNames(namespace, table, ""));
               changes.add(parent);
               for (Related each : related.getOrDefault(table, List.of())) {
                 changes.add(changeOf(each, parent));
@@ -205,7 +211,7 @@ public final class NamePlanner {
         relatedName(table.name(), wanted),
         isHistory
             ? historyNames(table.name(), parent)
-            : columnNames(table.name(), rules, table.path() + "."));
+            : columnNames(parent.namespace(), table.name(), table.path() + "."));
   }
 
   /**
@@ -240,14 +246,34 @@ public final class NamePlanner {
         .toList();
   }
 
-  private Map<FieldColumn, String> columnNames(String table, FieldRules rules, String prefix)
+  /** Notes the columns that keep their names, in a collection's table and its child tables. */
+  private void shareLastingNames(Namespace namespace, String table) {
+    Map<String, String> byPrefix = new HashMap<>(Map.of("", table));
+    related.getOrDefault(table, List.of()).stream()
+        .filter(it -> !it.path().equals(RelatedTables.HISTORY))
+        .forEach(it -> byPrefix.put(it.path() + ".", it.name()));
+    byPrefix.forEach((prefix, name) -> {
+      List<FieldColumn> lasting = new ArrayList<>(columns.getOrDefault(name, List.of()));
+      lasting.removeAll(misnamed(name, rules(namespace), prefix));
+      lasting.forEach(it -> shared.add(namespace, prefix, it.field(), it.name()));
+    });
+  }
+
+  private Map<FieldColumn, String> columnNames(Namespace namespace, String table, String prefix)
       throws SQLException {
-    NewColumns naming = new NewColumns(dialect, rules, prefix);
+    FieldRules rules = rules(namespace);
     return nextNames(
         table,
         misnamed(table, rules, prefix),
-        (column, taken) ->
-            naming.columns(Map.of(column.field(), column.type()), taken).getFirst().name());
+        (column, taken) -> {
+          String name =
+              new NewColumns(dialect, rules, prefix, shared.of(namespace, table, prefix))
+                  .columns(Map.of(column.field(), column.type()), taken)
+                  .getFirst()
+                  .name();
+          shared.add(namespace, prefix, column.field(), name);
+          return name;
+        });
   }
 
   /** Renames the history's columns to match the new names in the collection's table. */

@@ -57,6 +57,7 @@ public final class SqliteType implements TargetType {
         FILE,
         Placeholders.USE_TABLE + ". For a file for each database, run a pipeline for each");
     return new SqliteTarget(
-        settings.get(FILE), TableOptions.in(settings, pipeline).with(ColumnOptions.in(settings)));
+        settings.get(FILE),
+        TableOptions.in(settings, pipeline.severalDatabases()).with(ColumnOptions.in(settings)));
   }
 }

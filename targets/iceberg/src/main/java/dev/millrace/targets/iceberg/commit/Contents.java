@@ -21,13 +21,23 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What a pipeline's tables hold as of one commit, and what they lack. */
+/**
+ * What a pipeline's tables hold as of one commit, and what they lack.
+ *
+ * @param tableNames the template that {@link TableNaming} has chosen; empty if it had no choice
+ */
 public record Contents(
     List<Entry> tables,
     List<Suspended> suspended,
     List<Rejected> deadLetters,
-    @Nullable CommitPoint commitPoint) {
-  static final Contents EMPTY = new Contents(List.of(), List.of(), List.of(), null);
+    @Nullable CommitPoint commitPoint,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) String tableNames) {
+  static final Contents EMPTY = new Contents(List.of(), List.of(), List.of(), null, "");
+
+  public Contents {
+    // Older versions stored none.
+    tableNames = Objects.requireNonNullElse(tableNames, "");
+  }
 
   /** The ids of the collection's documents that have dead letters. */
   Set<String> rejectedIds(Namespace collection) {
@@ -123,7 +133,8 @@ public record Contents(
             .toList(),
         suspended,
         deadLetters,
-        commitPoint);
+        commitPoint,
+        tableNames);
   }
 
   Contents with(Suspended added) {
@@ -134,7 +145,8 @@ public record Contents(
                 Stream.of(added))
             .toList(),
         deadLetters,
-        commitPoint);
+        commitPoint,
+        tableNames);
   }
 
   public Contents without(Set<Rejected> discarded) {
@@ -142,7 +154,8 @@ public record Contents(
         tables,
         suspended,
         deadLetters.stream().filter(it -> !discarded.contains(it)).toList(),
-        commitPoint);
+        commitPoint,
+        tableNames);
   }
 
   /**
@@ -159,9 +172,7 @@ public record Contents(
             suspended,
             deadLetters,
             new CommitPoint(
-                commitPoint.time(),
-                false,
-                "a collection needs a snapshot",
-                commitPoint.excluded()));
+                commitPoint.time(), false, "a collection needs a snapshot", commitPoint.excluded()),
+            tableNames);
   }
 }

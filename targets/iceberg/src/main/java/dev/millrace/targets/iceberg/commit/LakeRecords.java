@@ -110,7 +110,12 @@ public final class LakeRecords implements TargetRecords {
     return deletion.includesPosition()
         ? new LakeState(stored.term(), stored.owner(), stored.writer(), "", Contents.EMPTY, null)
         : stored.with(
-            new Contents(contents.tables(), contents.suspended(), contents.deadLetters(), null),
+            new Contents(
+                contents.tables(),
+                contents.suspended(),
+                contents.deadLetters(),
+                null,
+                contents.tableNames()),
             stored.pending());
   }
 

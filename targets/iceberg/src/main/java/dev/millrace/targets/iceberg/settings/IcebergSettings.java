@@ -9,6 +9,7 @@ import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.DocumentJson;
 import dev.millrace.table.FieldRules;
+import dev.millrace.table.TableName;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableParcel;
 import dev.millrace.writer.columns.ColumnChooser;
@@ -55,6 +56,10 @@ public record IcebergSettings(CatalogSettings catalog, LakeOptions lake, TableOp
   public String rowSettings(FieldRules rules, Map<String, String> numbers) {
     String columns = hasTypedColumns() ? ColumnChooser.describe(rules) + numbers : "";
     return IcebergNames.hash(json() + columns);
+  }
+
+  public IcebergSettings named(TableName template) {
+    return new IcebergSettings(catalog, lake, tables.named(template));
   }
 
   public IcebergNames names() {

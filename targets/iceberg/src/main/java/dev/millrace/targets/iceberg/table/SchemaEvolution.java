@@ -13,6 +13,7 @@ import dev.millrace.targets.iceberg.settings.IcebergSettings;
 import dev.millrace.targets.iceberg.settings.TableLayout;
 import dev.millrace.writer.columns.ColumnChooser;
 import dev.millrace.writer.columns.FieldColumn;
+import dev.millrace.writer.columns.NamesakeColumns;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -20,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.iceberg.PartitionField;
@@ -77,7 +79,8 @@ public final class SchemaEvolution {
       List<FieldColumn> known,
       Set<String> taken,
       Map<String, List<Cell>> rows,
-      boolean replacesAll) {
+      boolean replacesAll,
+      Supplier<List<NamesakeColumns.Table>> namesakes) {
     planned = collection;
     ColumnChooser.Choice choice =
         chooser.choose(
@@ -86,7 +89,8 @@ public final class SchemaEvolution {
             known,
             taken,
             settings.hasTypedColumns() ? rows : Map.of(),
-            replacesAll);
+            replacesAll,
+            namesakes);
     Map<String, Type> types = new LinkedHashMap<>();
     Map<String, NumberSurvey> numbers =
         choice.isEmpty() ? Map.of() : numbers(collection, rows.values());
@@ -190,6 +194,9 @@ public final class SchemaEvolution {
             it.settings(),
             it.widens(),
             it.untyped()));
+    if (settings.tables().columns().declared().hasSeveralDatabases()) {
+      TableLabel.noteCreation(transaction, table);
+    }
     if (plan.choice().needsSnapshot()) {
       transaction.updateProperties().set(TableLabel.UNFILLED.key(), "true").commit();
     }

@@ -5,9 +5,11 @@ import dev.millrace.targets.iceberg.settings.IcebergNames;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.apache.iceberg.HasTableOperations;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.SnapshotUpdate;
 import org.apache.iceberg.Table;
+import org.apache.iceberg.Transaction;
 import org.apache.iceberg.UpdateProperties;
 
 /**
@@ -43,6 +45,8 @@ public enum TableLabel {
   CHECKSUM,
   /** When the last complete pass of {@code Erasure} began that had files to rewrite. */
   ERASED,
+  /** See {@link #createdMillis}. */
+  CREATED,
   /** Set by the commit that empties a table which has lost its collection. */
   DROPPED;
 
@@ -67,6 +71,29 @@ public enum TableLabel {
   /** The {@link #ID} at the table's creation. It is in the names of its folder and its files. */
   public static String firstId(Table table) {
     return table.properties().getOrDefault(FIRST_ID.key(), ID.of(table));
+  }
+
+  /**
+   * When the table got its first columns, which tells the oldest among the tables of several
+   * databases. It is 0 if that was not recorded, as by earlier releases.
+   */
+  public static long createdMillis(Table table) {
+    if (CREATED.of(table).matches("\\d{1,18}")) {
+      return Long.parseLong(CREATED.of(table));
+    }
+    return new RowFormat(table).columns().isEmpty() && table instanceof HasTableOperations it
+        ? it.operations().current().lastUpdatedMillis()
+        : 0;
+  }
+
+  /** Stores {@link #createdMillis} in the transaction that adds columns to the table. */
+  static void noteCreation(Transaction transaction, Table table) {
+    if (CREATED.of(table).isEmpty()) {
+      transaction
+          .updateProperties()
+          .set(CREATED.key(), Long.toString(createdMillis(table)))
+          .commit();
+    }
   }
 
   /** Whether a drop has emptied the table, and no collection has used it since. */

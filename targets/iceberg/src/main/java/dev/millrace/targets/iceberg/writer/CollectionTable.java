@@ -52,6 +52,7 @@ final class CollectionTable {
       LongAdder mismatches,
       ChangeClock clock,
       VacantTables vacant,
+      TenantTables tenants,
       Predicate<String> isOccupied,
       BiConsumer<Namespace, String> needsSnapshot) {}
 
@@ -339,14 +340,21 @@ final class CollectionTable {
             && files.isEmpty();
     SchemaEvolution.Plan plan =
         context
-            .schemas()
+            .tenants()
             .plan(
-                collection,
-                name,
-                format.columns().stream().map(format::describe).toList(),
-                SchemaEvolution.takenNames(table),
-                cells,
-                expectsFirstRows || isEmpty);
+                this,
+                table,
+                namesakes ->
+                    context
+                        .schemas()
+                        .plan(
+                            collection,
+                            name,
+                            format.columns().stream().map(format::describe).toList(),
+                            SchemaEvolution.takenNames(table),
+                            cells,
+                            expectsFirstRows || isEmpty,
+                            namesakes));
     expectsFirstRows = false;
     if (!plan.choice().isEmpty()) {
       context.schemas().apply(table, collection, plan);

@@ -28,6 +28,7 @@ import dev.millrace.targets.iceberg.commit.Contents;
 import dev.millrace.targets.iceberg.commit.LakeState;
 import dev.millrace.targets.iceberg.commit.PendingCommit;
 import dev.millrace.targets.iceberg.commit.TableCommitter;
+import dev.millrace.targets.iceberg.commit.TableNaming;
 import dev.millrace.targets.iceberg.commit.VacantTables;
 import dev.millrace.targets.iceberg.commit.WriterIndex;
 import dev.millrace.targets.iceberg.settings.IcebergNames;
@@ -180,8 +181,9 @@ public final class LakeWriter implements Tables<RuntimeException>, AutoCloseable
   }
 
   private void continueFrom(Contents contents) {
-    tables.restore(contents.tables());
-    contents.nameWarnings(settings).forEach(warnings::warn);
+    IcebergSettings named = TableNaming.applied(settings, lake, contents);
+    tables.restore(contents.tables(), named.tables().name());
+    contents.nameWarnings(named).forEach(warnings::warn);
     contents.suspended().stream()
         .filter(it -> !suspensions.contains(it.collection()))
         .forEach(it -> logSuspension(it.collection(), it.reason()));
@@ -369,7 +371,7 @@ public final class LakeWriter implements Tables<RuntimeException>, AutoCloseable
     requireRepairable();
     mark = mark.next(times.latest());
     Checkpoint through = checkpoint().marked(mark.text());
-    Contents contents = next.with(tables.entries());
+    Contents contents = next.with(tables.entries(), tables.chosenNames());
     tables.vacatedNames().forEach(maintenance::watchDropped);
     Contents stored =
         protocol.commit(

@@ -67,13 +67,14 @@ final class NextContents {
                             Reason.decode(it.reason()), it.time(), it.bookmark()))));
   }
 
-  Contents with(List<Contents.Entry> tables) {
+  Contents with(List<Contents.Entry> tables, String tableNames) {
     List<Contents.Suspended> suspended = new ArrayList<>();
     suspensions
         .all()
         .forEach((name, it) ->
             suspended.add(
                 new Contents.Suspended(name, it.reason().encoded(), it.time(), it.bookmark())));
-    return new Contents(tables, suspended, List.copyOf(deadLetters.open().values()), commitPoint);
+    return new Contents(
+        tables, suspended, List.copyOf(deadLetters.open().values()), commitPoint, tableNames);
   }
 }

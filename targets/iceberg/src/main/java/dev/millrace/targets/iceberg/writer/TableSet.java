@@ -5,6 +5,7 @@ import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.table.TableName;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableStep;
 import dev.millrace.table.internal.rules.ChangeClock;
@@ -48,6 +49,7 @@ final class TableSet {
   private final CollectionTable.Context context;
   private final TableOptions options;
   private final Map<Namespace, CollectionTable> tables = new TreeMap<>();
+  private TableName template;
   private final List<Contents.Entry> dropped = new ArrayList<>();
 
   /**
@@ -63,6 +65,7 @@ final class TableSet {
       ChangeClock clock,
       BiConsumer<Namespace, String> needsSnapshot) {
     this.options = settings.tables();
+    this.template = options.name();
     this.context =
         new CollectionTable.Context(
             settings,
@@ -72,12 +75,24 @@ final class TableSet {
             mismatches,
             clock,
             new VacantTables(lake),
+            new TenantTables(settings, lake, tables::values),
             this::isOccupied,
             needsSnapshot);
   }
 
-  /** Continues from the result of a commit. */
-  void restore(List<Contents.Entry> entries) {
+  /** Returns the template for {@link Contents#tableNames}. */
+  String chosenNames() {
+    return options.name().isUndecided() ? template.template() : "";
+  }
+
+  /**
+   * Continues from the result of a commit.
+   *
+   * @param names the template for the names of new tables
+   */
+  void restore(List<Contents.Entry> entries, TableName names) {
+    template = names;
+    context.tenants().retain(entries);
     Map<Namespace, CollectionTable> before = new HashMap<>(tables);
     tables.clear();
     dropped.clear();
@@ -220,7 +235,7 @@ final class TableSet {
         .settings()
         .names()
         .table(
-            options.name(),
+            template,
             collection,
             name -> tables.values().stream().anyMatch(it -> it.name().equals(name)));
   }
