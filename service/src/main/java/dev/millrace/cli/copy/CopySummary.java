@@ -60,9 +60,10 @@ record CopySummary(
     }
     List<String> skipped =
         all.stream()
-            .flatMap(it -> it.view.collections().stream())
-            .filter(CopySummary::isSkippedView)
-            .map(it -> it.namespace().collection())
+            .flatMap(it ->
+                it.view.collections().stream()
+                    .filter(CopySummary::isSkippedView)
+                    .map(view -> it.nameOf(view.namespace())))
             .toList();
     if (!skipped.isEmpty()) {
       out.println(SkippedViews.summary(skipped));
@@ -90,6 +91,12 @@ record CopySummary(
     return it.status() == CollectionCopy.Status.NOT_COPYABLE && it.reason().is(Reason.Kind.VIEW);
   }
 
+  private String nameOf(Namespace collection) {
+    return pipeline.source().database().isPresent()
+        ? collection.collection()
+        : collection.toString();
+  }
+
   private void printTable(PrintStream out) {
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of(pipeline.source().noun(), "documents", "changes", "result"));
@@ -98,7 +105,7 @@ record CopySummary(
         .collections()
         .forEach((name, copy) -> {
           if (copy.status() == CollectionCopy.Status.DONE || isLeftByScans(copy)) {
-            byName.put(name, List.of(name.collection(), "", "", whyAbsent(name)));
+            byName.put(name, List.of(nameOf(name), "", "", whyAbsent(name)));
           }
         });
     view.collections().stream()
@@ -124,7 +131,7 @@ record CopySummary(
   }
 
   private List<String> row(CopyView.Collection it) {
-    String name = it.namespace().collection();
+    String name = nameOf(it.namespace());
     if (it.status() == CollectionCopy.Status.NOT_COPYABLE) {
       return List.of(name, "", "", "skipped: " + it.reason());
     }
@@ -166,8 +173,7 @@ record CopySummary(
     List<Remark> gaps = new ArrayList<>();
     for (CopyView.Collection each : view.collections()) {
       gapOf(each)
-          .ifPresent(
-              gap -> gaps.add(Remark.of("{collection}: {}", each.namespace().collection(), gap)));
+          .ifPresent(gap -> gaps.add(Remark.of("{collection}: {}", nameOf(each.namespace()), gap)));
     }
     view.edits()
         .removed()

@@ -71,8 +71,7 @@ final class FieldsWithoutColumns {
   }
 
   private boolean isPrivate(Namespace name, String path) {
-    Field field = new Field(name.collection(), path, Treatment.EXCLUDE);
-    return privateFields.stream().anyMatch(it -> it.includes(field));
+    return SecretFields.isHidden(privateFields, name, path);
   }
 
   private static Finding ofExcluded(String pattern, List<Field> readable) {

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.bson.BSONException;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -35,7 +36,7 @@ final class SecretFields {
   /** Passport and Payload write both. One alone is as likely a checksum or an ingredient. */
   private static final List<String> SALTED_HASH = List.of("hash", "salt");
 
-  private final Map<String, Set<String>> paths = new TreeMap<>();
+  private final Map<Namespace, Set<String>> paths = new TreeMap<>();
   private final List<Field> hidden;
 
   /**
@@ -46,7 +47,7 @@ final class SecretFields {
   }
 
   void add(Namespace collection, RawValue document) {
-    Set<String> found = paths.computeIfAbsent(collection.collection(), any -> new TreeSet<>());
+    Set<String> found = paths.computeIfAbsent(collection, any -> new TreeSet<>());
     try {
       collect(document.toDocument(), "", false, found);
     } catch (BSONException | IllegalArgumentException e) {
@@ -91,13 +92,24 @@ final class SecretFields {
     };
   }
 
+  /**
+   * Whether a rule hides the field. In a copy of several databases, rules name the database too.
+   */
+  static boolean isHidden(List<Field> rules, Namespace collection, String path) {
+    return Stream.of(collection.collection(), collection.toString())
+        .map(name -> new Field(name, path, Treatment.MASK))
+        .anyMatch(field -> rules.stream().anyMatch(it -> it.includes(field)));
+  }
+
   /** The warning, which ends with a line that has the option that masks the fields. */
   Optional<String> warning() {
     List<Field> rules =
         paths.entrySet().stream()
             .flatMap(it ->
-                it.getValue().stream().map(path -> new Field(it.getKey(), path, Treatment.MASK)))
-            .filter(rule -> hidden.stream().noneMatch(it -> it.includes(rule)))
+                it.getValue().stream()
+                    .filter(path -> !isHidden(hidden, it.getKey(), path))
+                    .map(path -> new Field(it.getKey().collection(), path, Treatment.MASK)))
+            .distinct()
             .toList();
     return rules.isEmpty()
         ? Optional.empty()

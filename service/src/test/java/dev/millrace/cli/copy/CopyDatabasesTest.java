@@ -44,7 +44,7 @@ class CopyDatabasesTest extends CopyFixture {
     String[] options = {
       "--databases", database + "," + south.getName(), "--collections", "users,orders"
     };
-    assertThat(copied(options)).doesNotContain("is in table");
+    assertThat(copied(options)).contains(south.getName() + ".users").doesNotContain("is in table");
 
     assertThat(names()).containsExactlyInAnyOrder("Ada", "Linus", "Barbara");
     assertThat(sql("SELECT pipeline FROM millrace_table_naming")).containsExactly("databases");
@@ -60,6 +60,20 @@ class CopyDatabasesTest extends CopyFixture {
     assertThat(failed(1, "--databases", both)).contains("--mask '*.users:name'");
     copied("--databases", both, "--reveal", "users:name");
     assertThat(names()).contains("Ada", "Barbara");
+  }
+
+  @Test
+  void warnsOfASecretUntilTheAdviceIsFollowed() {
+    south.getCollection("users").insertOne(document(2, "Grace").append("password", "s3cret"));
+    target = "iceberg:" + folder.resolve("lake");
+    assertThat(run("copy", "--databases", both, "--collections", "users").err())
+        .contains("--mask users:password");
+
+    environment.put("HASH_KEY", "0123456789abcdef");
+    target = folder.resolve("masked.db").toString();
+    Ran masked = run("copy", "--databases", both, "--hash", "users:password");
+    assertThat(masked.code()).as(masked.toString()).isZero();
+    assertThat(masked.err()).doesNotContain(CopyCodes.SECRETS);
   }
 
   @Test
