@@ -164,7 +164,10 @@ public final class RecordWatch {
     boolean hasTrouble = !kept.stored().isEmpty() || (read != null && read.records().lacksValues());
     return before.errors() > 0
         ? hasTrouble || read == null || !toStore.isEmpty() || kept.unsaved().isPresent()
-        : hasTrouble && (now.changes() != before.began().changes() || !before.wasQuiet());
+        : hasTrouble
+            && (now.changes() != before.began().changes()
+                || now.postponed() != before.began().postponed()
+                || !before.wasQuiet());
   }
 
   private static long pauseAfter(Attempt before) {

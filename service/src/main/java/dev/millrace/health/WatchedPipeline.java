@@ -17,11 +17,17 @@ interface WatchedPipeline {
    *
    * @param runs how many runs have begun
    * @param changes how many changes the target has stored
+   * @param postponed how many tables have postponed changes, which can fill missing values
    * @param isShortOfOplog whether the pipeline is stopped on request, and its position in danger
    * @param retyped empty while the pipeline does not run
    */
   record Moment(
-      PipelineState state, long runs, long changes, boolean isShortOfOplog, RetypedFields retyped) {
+      PipelineState state,
+      long runs,
+      long changes,
+      int postponed,
+      boolean isShortOfOplog,
+      RetypedFields retyped) {
     boolean isRunning() {
       return state instanceof PipelineState.Running;
     }
@@ -58,6 +64,7 @@ interface WatchedPipeline {
             pipeline.state(),
             pipeline.runs(),
             pipeline.metrics().events(),
+            pipeline.postponedChanges().size(),
             pipeline.stopInForce().isPresent() && left >= 0 && left < OplogForecast.SHORT_SECONDS,
             RetypedFields.of(pipeline.typeNotices()));
       }

@@ -40,6 +40,7 @@ class RecordWatchTest {
   private PipelineState state = new PipelineState.Running(new Term(1));
   private long runs = 1;
   private long changes;
+  private int postponed;
   private boolean isShortOfOplog;
   private final List<TypeNotice> retypes = new ArrayList<>();
   private long nanos;
@@ -100,7 +101,7 @@ class RecordWatchTest {
 
     @Override
     public Moment now() {
-      return new Moment(state, runs, changes, isShortOfOplog, RetypedFields.of(retypes));
+      return new Moment(state, runs, changes, postponed, isShortOfOplog, RetypedFields.of(retypes));
     }
 
     @Override
@@ -187,6 +188,18 @@ class RecordWatchTest {
     changes++;
     assertThat(readsAfter(RecordWatch.PAUSE.dividedBy(2))).isFalse();
     assertThat(readsAfter(RecordWatch.PAUSE)).isTrue();
+  }
+
+  @Test
+  void countsMissingValuesAgainWhenPostponedChangesEnd() {
+    servers.missing = Map.of(MissingField.of("total"), 1L);
+    postponed = 1;
+    readsAfter(Duration.ZERO);
+    readsAfter(HOURS);
+    assertThat(readsAfter(HOURS)).isFalse();
+
+    postponed = 0;
+    assertThat(readsAfter(HOURS)).isTrue();
   }
 
   @Test

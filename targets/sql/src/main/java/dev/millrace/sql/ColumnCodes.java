@@ -81,8 +81,8 @@ public final class ColumnCodes {
                 new Code(
                     prefix + "POSTPONED",
                     Reaction.CONTINUES,
-                    "Millrace cannot add or fill a column, or drop a table, for example during a long query or a dump. Rows keep arriving, and `document` has all values. Millrace completes the change by itself.",
-                    "Nothing, if another session uses the table. Otherwise remove the cause, or run the statement in the message."),
+                    "Millrace cannot add or fill a column, or drop a table, for example during a long query or a dump. Rows keep arriving, and `document` has all values. Millrace completes the change by itself. After an upgrade, the message can also say that older rows get numbers or dates from text.",
+                    "Nothing, if another session uses the table. Otherwise remove the cause, or run the statement in the message. If older rows get values, load incremental models in full afterwards."),
                 new Code(
                     prefix + "FRESHNESS",
                     Reaction.CONTINUES,

@@ -2,6 +2,7 @@ package dev.millrace.sql;
 
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.JsonMode;
+import dev.millrace.model.ExactBson;
 import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
@@ -31,6 +32,7 @@ import dev.millrace.table.RowFields;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableView;
 import dev.millrace.table.internal.rules.RowSettings;
+import dev.millrace.writer.columns.DocumentCells;
 import dev.millrace.writer.columns.FieldColumn;
 import dev.millrace.writer.columns.FieldValues;
 import dev.millrace.writer.columns.Layout;
@@ -43,6 +45,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -55,6 +58,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.bson.BsonNull;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the tables of {@link SqlSink} for {@code millrace verify}. */
@@ -76,6 +80,7 @@ public final class SqlTableView implements OwnedTables {
   private final SqlDeadLetterStore deadLetters;
   private final String pipeline;
   private final CellReader cells;
+  private final Map<Layout, DocumentCells> documents = new EnumMap<>(Layout.class);
   private final JsonBuffer rowJson = new JsonBuffer();
   private final Supplier<Optional<TableView>> another;
 
@@ -122,7 +127,8 @@ public final class SqlTableView implements OwnedTables {
       Optional<List<FieldColumn>> fields,
       FieldValues values,
       List<ChildTableView> children,
-      MissingParts missing) {
+      MissingParts missing,
+      UnreadTextView texts) {
     /** Whether the other is the same table, perhaps with more columns and child tables. */
     boolean isPartOf(Found other) {
       return name.equals(other.name)
@@ -220,11 +226,17 @@ public final class SqlTableView implements OwnedTables {
   @Override
   public List<MissingField> missingValues(Namespace namespace, RawValue document) {
     Found table = knownTable(namespace);
-    if (table == null || table.fields().isEmpty() || fitting.remove(document)) {
+    if (table == null || table.fields().isEmpty()) {
       return List.of();
     }
+    List<MissingField> unread =
+        table.texts().hasMissingValues() ? table.texts().missingValues(keyOf(document)) : List.of();
+    if (fitting.remove(document)) {
+      return unread;
+    }
     RowFields row = cells.read(namespace, document.bytes(), document.offset());
-    List<MissingField> missing = new ArrayList<>(table.values().of(row.cells()).missingFields());
+    List<MissingField> missing = new ArrayList<>(unread);
+    missing.addAll(table.values().of(row.cells()).missingFields());
     for (ChildTableView child : table.children()) {
       for (ChildTableView.Element element : child.wanted(row.items())) {
         element
@@ -235,6 +247,10 @@ public final class SqlTableView implements OwnedTables {
     }
     valuesAsText(namespace, table, row).forEach(path -> missing.add(MissingField.of(path)));
     return missing;
+  }
+
+  private String keyOf(RawValue document) {
+    return key(RawValue.of(ExactBson.document(document).getOrDefault("_id", BsonNull.VALUE)));
   }
 
   private List<String> valuesAsText(Namespace namespace, Found table, RowFields row) {
@@ -437,6 +453,7 @@ public final class SqlTableView implements OwnedTables {
         "reading rows from",
         connection -> {
           Optional<Found> table = table(connection, namespace);
+          table.ifPresent(it -> it.texts().clear());
           for (int at = 0; table.isPresent() && at < all.size(); at += KEYS_AT_ONCE) {
             List<String> some = all.subList(at, Math.min(all.size(), at + KEYS_AT_ONCE));
             RowBatches.read(
@@ -529,9 +546,12 @@ public final class SqlTableView implements OwnedTables {
     String mismatches = StoredCells.mismatchesOf(table.fields().orElseThrow(), values.mismatches());
     try {
       JsonBuffer json = rowJson.raw(document);
-      table.values().show(new FieldValues.Fitted(values.stored(), mismatches), json);
+      FieldValues.Fitted row = new FieldValues.Fitted(values.stored(), mismatches);
+      table.values().show(table.texts().row(id, document, row), json);
       for (int i = 0; i < items.size(); i++) {
-        table.children().get(i).show(items.get(i).getOrDefault(id, List.of()), json);
+        ChildTableView child = table.children().get(i);
+        List<ChildTableView.Element> elements = items.get(i).getOrDefault(id, List.of());
+        child.show(table.texts().elements(id, document, child, elements), json);
       }
       return json.toByteArray();
     } finally {
@@ -593,7 +613,14 @@ public final class SqlTableView implements OwnedTables {
         new MissingParts(database.dialect(), namespace, config.columns().rules().of(namespace));
     FieldValues values =
         new FieldValues(database.dialect().columnValues(), fields.orElse(List.of()));
-    Found found = new Found(name.get(), columns.get(), layout, fields, values, children, missing);
+    UnreadTextView texts =
+        new UnreadTextView(
+            database.dialect(),
+            namespace,
+            documents.computeIfAbsent(layout, it -> new DocumentCells(config, it)),
+            fields.orElse(List.of()));
+    Found found =
+        new Found(name.get(), columns.get(), layout, fields, values, children, missing, texts);
     Found before = known.get(namespace);
     if (before != null && before.isPartOf(found)) {
       return Optional.of(before);

@@ -12,6 +12,7 @@ import dev.millrace.model.Term;
 import dev.millrace.owner.Owners;
 import dev.millrace.sql.catalog.Catalog;
 import dev.millrace.sql.catalog.TableInventory;
+import dev.millrace.sql.catalog.TextFillPass;
 import dev.millrace.sql.database.Database;
 import dev.millrace.sql.database.RowTimes;
 import dev.millrace.sql.state.ColumnCatalog;
@@ -196,6 +197,7 @@ final class Takeover {
     // "Typed" tables have columns for fields.
     if (catalog.parts().typed().isPresent()) {
       applySettings(connection, catalog, inTarget, owners);
+      postponeTextFill(connection, catalog, inTarget, owners);
     }
     if (inTarget.isPresent()) {
       // Warn of rows that were written before the settings concealed one of their fields. copy()
@@ -209,6 +211,18 @@ final class Takeover {
       commits.withdraw(connection, "a table was replaced");
     }
     return droppedByUser;
+  }
+
+  /** Has the numbers and dates in text filled into the rows of versions that did not read them. */
+  private void postponeTextFill(
+      Connection connection, Catalog catalog, Optional<Checkpoint> inTarget, Owners owners)
+      throws SQLException {
+    if (new ColumnSettings(database.dialect(), state.pipeline()).noteThatTextIsRead(connection)
+        && inTarget.isPresent()) {
+      Map<Namespace, String> tables = catalog.parts().names().ofPipeline(inTarget.get());
+      tables.keySet().removeIf(it -> !isReplicated(it, inTarget.get(), owners));
+      TextFillPass.postpone(catalog.parts(), tables.values());
+    }
   }
 
   private boolean isReplicated(Namespace name, Checkpoint checkpoint, Owners owners) {

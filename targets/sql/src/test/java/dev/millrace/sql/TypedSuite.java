@@ -108,6 +108,14 @@ public abstract class TypedSuite {
   }
 
   @Nested
+  class OlderTexts extends OlderTextCases {
+    @Override
+    protected FreshDatabase place() {
+      return TypedSuite.this.place();
+    }
+  }
+
+  @Nested
   class Upgrade extends TableUpgradeCases {
     @Override
     protected FreshDatabase place() {

@@ -158,6 +158,12 @@ public final class DocumentCells {
         singleValueReader.read(namespace, bson.bytes(), bson.offset()).cells().getFirst().value());
   }
 
+  /** Whether a cell that {@link #read} has returned is text, and cannot have been an ObjectId. */
+  public boolean isText(Cell cell) {
+    return cell.type() == ColumnType.TEXT
+        && !(isPlainJson && TextValues.mayBeObjectId(String.valueOf(cell.value())));
+  }
+
   private static @Nullable BsonValue parseAs(String text, ColumnType type) {
     try {
       return switch (type) {

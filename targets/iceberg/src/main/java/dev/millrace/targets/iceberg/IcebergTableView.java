@@ -3,6 +3,7 @@ package dev.millrace.targets.iceberg;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.JsonMode;
 import dev.millrace.json.MalformedBsonException;
+import dev.millrace.model.ExactBson;
 import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
@@ -28,6 +29,7 @@ import dev.millrace.targets.iceberg.table.RowFormat;
 import dev.millrace.targets.iceberg.table.Snapshots;
 import dev.millrace.targets.iceberg.table.TableException;
 import dev.millrace.targets.iceberg.table.TableLabel;
+import dev.millrace.targets.iceberg.table.UnreadTexts;
 import dev.millrace.writer.columns.FieldColumn;
 import dev.millrace.writer.columns.FieldValues;
 import dev.millrace.writer.columns.ValuesAsText;
@@ -49,6 +51,8 @@ import java.util.stream.Stream;
 import org.apache.iceberg.DeleteFile;
 import org.apache.iceberg.FileScanTask;
 import org.apache.iceberg.Table;
+import org.bson.BsonNull;
+import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,6 +72,9 @@ final class IcebergTableView implements TableView {
   private final Map<Namespace, Optional<RowFormat>> formats = new HashMap<>();
 
   private final Set<String> checkedTables = new HashSet<>();
+
+  /** The fields with {@link UnreadTexts} in the rows that {@link #rows} has shown last, by key. */
+  private final Map<String, List<String>> unread = new HashMap<>();
 
   private record Opened(Table table, RowFormat format, RowIndex index) {}
 
@@ -227,6 +234,12 @@ final class IcebergTableView implements TableView {
     }
     List<Cell> cells = fields(namespace, document).cells();
     List<MissingField> missing = new ArrayList<>(values.of(cells).missingFields());
+    if (!unread.isEmpty()) {
+      BsonValue id = ExactBson.document(document).getOrDefault("_id", BsonNull.VALUE);
+      unread
+          .getOrDefault(key(RawValue.of(id)), List.of())
+          .forEach(field -> missing.add(MissingField.of(field)));
+    }
     FieldRules rules = settings.tables().columns().rules().of(namespace);
     ValuesAsText.paths(values, cells, rules, "")
         .forEach(path -> missing.add(MissingField.of(path)));
@@ -285,6 +298,7 @@ final class IcebergTableView implements TableView {
 
   @Override
   public void rows(Namespace namespace, Collection<String> keys, Shown shown) {
+    unread.clear();
     if (keys.isEmpty()) {
       return;
     }
@@ -293,6 +307,7 @@ final class IcebergTableView implements TableView {
         it -> {
           Map<String, FileScanTask> files = Snapshots.files(it.table());
           Set<String> seen = new HashSet<>();
+          UnreadTexts texts = new UnreadTexts(it.format(), settings.json());
           it.index()
               .find(keys)
               .forEach((location, positions) ->
@@ -303,6 +318,12 @@ final class IcebergTableView implements TableView {
                       positions,
                       (row, position) -> {
                         String key = String.valueOf(row.getField(RowFormat.ID));
+                        // The row says itself that it lacks these values, so they are no
+                        // difference.
+                        List<String> fields = texts.complete(row);
+                        if (!fields.isEmpty()) {
+                          unread.put(key, fields);
+                        }
                         // Two rows with one id equal no document.
                         shown.row(
                             key,

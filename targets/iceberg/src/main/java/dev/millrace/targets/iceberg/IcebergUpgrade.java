@@ -106,14 +106,17 @@ final class IcebergUpgrade implements TableUpgrade {
 
   private static String describe(String table, Schema schema, ColumnChange change) {
     Types.NestedField old = schema.findField(change.column().id());
-    return "-- %s: column %s (%s) becomes %s (%s%s)"
+    return "-- %s: column %s (%s) becomes %s (%s%s)%s"
         .formatted(
             table,
             old.name(),
             old.type(),
             change.name(),
             change.type(),
-            change.next().widens() ? ", or wider when numbers need it" : "");
+            change.next().widens() ? ", or wider when numbers need it" : "",
+            change.readsTexts()
+                ? ", and gets the values that older rows have as text. Incremental models need a full load"
+                : "");
   }
 
   @Override

@@ -3,17 +3,28 @@ package dev.millrace.targets.iceberg;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.millrace.json.JsonBuffer;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.MissingField;
 import dev.millrace.model.RawValue;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.TableView;
+import dev.millrace.targets.iceberg.table.ParquetFiles;
+import dev.millrace.targets.iceberg.table.Snapshots;
 import dev.millrace.targets.iceberg.table.TableLabel;
 import dev.millrace.testing.GuardsData;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.iceberg.FileScanTask;
+import org.apache.iceberg.OverwriteFiles;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.data.Record;
+import org.apache.iceberg.io.DataWriter;
 import org.bson.RawBsonDocument;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -85,6 +96,67 @@ class ColumnChangesTest extends LakeFixture {
     assertVerified(settings, "2", "{_id: 2, a: {n: 2.5}}");
     assertVerified(settings, "3", "{_id: 3, a: {n: 'text'}}");
     startWithoutSnapshot(settings);
+  }
+
+  /** Makes the row with the id 2 look as version 1.3.0 has written it. */
+  private void leaveOutTexts() throws IOException {
+    Table table = lake.table("orders");
+    OverwriteFiles overwrite = table.newOverwrite();
+    for (FileScanTask task : Snapshots.files(table).values()) {
+      DataWriter<Record> writer =
+          ParquetFiles.newWriter(table, table.schema(), task.spec(), task.file().partition());
+      try (writer) {
+        ParquetFiles.readLive(
+            table,
+            task,
+            table.schema(),
+            row -> {
+              if (String.valueOf(row.getField("id")).equals("2")) {
+                List.of("n", "at", "pin").forEach(it -> row.setField(it, null));
+                row.setField("_mismatches", "[\"n\", \"at\", \"pin\"]");
+              }
+              writer.write(row);
+            });
+      }
+      overwrite.deleteFile(task.file()).addFile(writer.toDataFile());
+    }
+    overwrite.commit();
+  }
+
+  /** Also checks that the row is no difference. */
+  private List<String> missingValues(String id, String document) {
+    try (TableView view = new IcebergTableView(lake.target("").settings(), TestLake.PIPELINE)) {
+      JsonBuffer expected = new JsonBuffer();
+      view.spell(ORDERS, bson(document), expected);
+      List<String> rows = new ArrayList<>();
+      view.rows(
+          ORDERS,
+          List.of(id),
+          (key, row, version) -> rows.add(new String(row, StandardCharsets.UTF_8)));
+      assertThat(rows).containsExactly(expected.toString());
+      return view.missingValues(ORDERS, bson(document)).stream().map(MissingField::path).toList();
+    }
+  }
+
+  @Test
+  void theUpgradeFillsTheTextsOfOlderRowsExceptPrivateOnes() throws IOException {
+    String texts = "{_id: 2, n: '10.50', at: '2026-05-01T08:30:00.000Z', pin: '1234'}";
+    String others = "{_id: 3, n: {$oid: '100000000000000000000000'}}";
+    start("");
+    commit(put("{_id: 1, n: 0.5, at: {$date: 0}, pin: 1}"));
+    commit(put(texts), put(others));
+    leaveOutTexts();
+    assertThat(missingValues("2", texts)).containsExactly("n", "at", "pin");
+
+    upgrade(
+        withPrivateField("pin").parts().upgrades().orElseThrow().open(TestLake.PIPELINE, Map.of()));
+
+    assertThat(column("n")).containsExactly(0.5, 10.5, null);
+    assertThat(missingValues("2", texts)).containsExactly("pin");
+    assertThat(missingValues("3", others)).containsExactly("n");
+    upgrade("");
+    assertThat(missingValues("2", texts)).isEmpty();
+    startWithoutSnapshot("");
   }
 
   @Test

@@ -71,6 +71,11 @@ abstract class LakeFixture {
   }
 
   final void startWithPrivateField(String path) {
+    start(lake.open(withPrivateField(path)));
+  }
+
+  final IcebergTarget withPrivateField(String path) {
+
     IcebergTarget target = lake.target("commit_interval: 1h");
     DeclaredTypes masked =
         new DeclaredTypes() {
@@ -84,9 +89,7 @@ abstract class LakeFixture {
             return List.of(path);
           }
         };
-    start(
-        lake.open(
-            new IcebergTarget(target.catalog(), target.lake(), target.tables().with(masked))));
+    return new IcebergTarget(target.catalog(), target.lake(), target.tables().with(masked));
   }
 
   /** Stops the sink, and runs {@code tables upgrade}. */

@@ -132,7 +132,8 @@ class PostgresPostponedTest extends ColumnFixture {
     complete();
     assertThat(lines("SELECT n, at, _mismatches FROM orders WHERE id > 'a' ORDER BY id"))
         .containsExactly(
-            "1234567890123456789.50|1970-01-02 00:00:00.001+00|null", "null|null|{at,nan,bin}");
+            "1234567890123456789.50|1970-01-02 00:00:00.001+00|null",
+            "null|1970-01-02 00:00:00.001+00|{nan,bin}");
     assertThat(columns("orders__items")).contains("at");
     assertSame(options, "b", BsonDocument.parse(fitting));
     assertSame(options, "c", BsonDocument.parse(alike));

@@ -16,6 +16,7 @@ import dev.millrace.sql.state.UnchangedRows;
 import dev.millrace.sql.table.ColumnWarnings;
 import dev.millrace.sql.table.HistoryTable;
 import dev.millrace.sql.table.MismatchCounts;
+import dev.millrace.sql.table.MismatchedRows;
 import dev.millrace.sql.table.PrivateRows;
 import dev.millrace.sql.table.RelatedRows;
 import dev.millrace.sql.table.Table;
@@ -43,6 +44,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -94,6 +96,7 @@ public final class Catalog {
   private final UnrecordedTables unrecorded;
 
   private final ReplacedTables replaced;
+  private @Nullable MismatchedRows mismatchedRows;
 
   private boolean skipsPrivateFieldUpdates;
 
@@ -162,6 +165,14 @@ public final class Catalog {
     this.rowSecurity = new RowSecurity(parts);
     this.unrecorded = new UnrecordedTables(parts);
     this.replaced = new ReplacedTables(this, parts);
+  }
+
+  /** Lists the indexes only once, because each of thousands of tables can ask. */
+  MismatchedRows mismatchedRows() throws SQLException {
+    if (mismatchedRows == null) {
+      mismatchedRows = new MismatchedRows(connection, dialect);
+    }
+    return mismatchedRows;
   }
 
   public ForeignKeyCatalog foreignKeys() {

@@ -1,20 +1,12 @@
 package dev.millrace.sql.catalog;
 
 import dev.millrace.sql.database.Dialect;
-import dev.millrace.sql.database.ManyIds;
 import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.database.SkippedWrites;
-import dev.millrace.sql.state.ColumnCatalog;
-import dev.millrace.sql.table.DocumentParts;
 import dev.millrace.sql.table.DocumentRewrite;
 import dev.millrace.sql.table.PrivateColumns;
-import dev.millrace.sql.table.RowSizes;
-import dev.millrace.sql.table.StoredCells;
 import dev.millrace.table.Cell;
-import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.ColumnType;
-import dev.millrace.table.Item;
-import dev.millrace.table.RowFields;
 import dev.millrace.table.Utf8Text;
 import dev.millrace.writer.columns.DocumentCells;
 import dev.millrace.writer.columns.FieldColumn;
@@ -22,14 +14,11 @@ import dev.millrace.writer.columns.FieldValues;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -39,18 +28,7 @@ import org.jspecify.annotations.Nullable;
  * The values come from the stored documents. Each statement changes one row, but not its version or
  * {@code changed_at}. Works inside the open transaction.
  */
-final class ColumnFill {
-  /** Limits the size of the documents that one transaction reads, and of the updates in memory. */
-  private static final long MAX_BYTES = 4L << 20;
-
-  /** The driver's fetch size if documents are large. */
-  private static final int FEW_ROWS = 4;
-
-  /** The index of the first field column in a result. */
-  private static final int FIRST_FIELD = 5;
-
-  private static final String DOCUMENT = "CAST(document AS TEXT)";
-
+final class ColumnFill implements FillSource.Updates {
   private final Dialect dialect;
   private final Connection connection;
   private final TableOwner owner;
@@ -59,7 +37,7 @@ final class ColumnFill {
   private final Map<String, ColumnType> types = new HashMap<>();
   private final FieldValues values;
   private final Set<String> newlyPrivate;
-  private final boolean hasRest;
+  private final FillSource source;
 
   /** The parameters of the updates that are not sent yet, grouped by their WHERE clause. */
   private final Map<String, List<@Nullable Object[]>> updates = new HashMap<>();
@@ -70,11 +48,7 @@ final class ColumnFill {
     this.dialect = parts.dialect();
     this.connection = parts.connection();
     this.owner = owner;
-    ColumnOptions options = parts.config().columns();
-    this.hasRest =
-        options.storesRest()
-            && !owner.isHistory()
-            && !options.rules().of(owner.namespace()).history();
+    this.source = new FillSource(parts, owner, documents);
     this.documents = documents;
     this.columns = columns;
     this.values =
@@ -90,137 +64,31 @@ final class ColumnFill {
 
   /** Fills as many of the first ids as fit the size limit, at least one, and returns them. */
   List<String> fill(List<String> ids) throws SQLException {
-    String source = owner.isChildTable() ? owner.parent() : owner.table();
-    if (!dialect.metadata().exists(connection, source)) {
-      return ids;
-    }
-    List<FieldColumn> withOnlyCopies =
-        hasRest ? new ColumnCatalog(dialect, connection).present(source) : List.of();
-    RowSizes measured = new RowSizes(connection, dialect, ids);
-    measured.add(source, "id", DOCUMENT, withOnlyCopies);
-    Map<String, Long> sizes = measured.bytes();
-    long bytes = sizes.getOrDefault(ids.getFirst(), 0L);
-    int count = 1;
-    while (count < ids.size() && bytes + sizes.getOrDefault(ids.get(count), 0L) <= MAX_BYTES) {
-      bytes += sizes.getOrDefault(ids.get(count++), 0L);
-    }
-    List<String> first = ids.subList(0, count);
-    fillFrom(source, withOnlyCopies, first, bytes > MAX_BYTES);
-    if (fillsOnlyCopies() && dialect.metadata().hasColumn(connection, source, "version")) {
-      DocumentRewrite.toRest(dialect, connection, source).rows(first);
+    List<String> first = source.read(ids, this);
+    if (fillsOnlyCopies() && dialect.metadata().hasColumn(connection, owner.table(), "version")) {
+      DocumentRewrite.toRest(dialect, connection, owner.table()).rows(first);
     }
     return first;
   }
 
   private boolean fillsOnlyCopies() {
-    return hasRest && !owner.isChildTable();
+    return source.hasRest() && !owner.isChildTable();
   }
 
-  private void fillFrom(
-      String source, List<FieldColumn> withOnlyCopies, List<String> ids, boolean isLarge)
-      throws SQLException {
-    Map<List<Object>, String> elementMismatches = elementMismatches(ids);
-    DocumentParts parts = new DocumentParts(dialect, withOnlyCopies);
-    String end =
-        owner.isHistory()
-            ? "valid_to"
-            : dialect.metadata().hasColumn(connection, source, "deleted_at")
-                ? "deleted_at"
-                : "NULL";
-    String sql =
-        "SELECT id, %s, %s, CAST(%s AS TEXT)%s FROM %s WHERE document IS NOT NULL AND id IN (%s)"
-            .formatted(
-                DOCUMENT,
-                dialect.columnValues().selectedMismatches(),
-                end,
-                hasRest ? StoredCells.selected(dialect, Optional.of(withOnlyCopies)) : "",
-                dialect.quoted(source),
-                String.join(", ", Collections.nCopies(ids.size(), "?")));
-    try (PreparedStatement select = connection.prepareStatement(sql)) {
-      select.setFetchSize(isLarge ? FEW_ROWS : 0);
-      Queries.bind(select, 1, ids.toArray());
-      try (ResultSet row = select.executeQuery()) {
-        long bytes = 0;
-        while (row.next()) {
-          String id = row.getString(1);
-          String json = row.getString(2);
-          if (hasRest) {
-            json =
-                parts.whole(
-                    id, json, StoredCells.row(dialect, withOnlyCopies, row, FIRST_FIELD).stored());
-          }
-          Source each = new Source(id, json, row.getString(3), row.getString(4));
-          update(each, elementMismatches);
-          bytes += each.json().length();
-          if (bytes > MAX_BYTES) {
-            send();
-            bytes = 0;
-          }
-        }
-      }
-    }
-    send();
-  }
-
-  /**
-   * A stored row whose document supplies the values.
-   *
-   * @param end when the row was deleted or, in a history, replaced
-   */
-  private record Source(
-      String id, String json, @Nullable String mismatches, @Nullable String end) {}
-
-  /** Reads {@code _mismatches} of child rows, by their parent's id and their position. */
-  private Map<List<Object>, String> elementMismatches(List<String> ids) throws SQLException {
-    Map<List<Object>, String> found = new HashMap<>();
-    if (owner.isChildTable()) {
-      ManyIds.select(
-          connection,
-          "SELECT parent_id, position, %s FROM %s WHERE _mismatches IS NOT NULL AND parent_id IN"
-              .formatted(
-                  dialect.columnValues().selectedMismatches(), dialect.quoted(owner.table())),
-          ids,
-          "",
-          row -> found.put(List.of(row.getString(1), row.getInt(2)), row.getString(3)));
-    }
-    return found;
-  }
-
-  private void update(Source row, Map<List<Object>, String> elementMismatches) {
-    RowFields fields = documents.read(owner.namespace(), row.id(), row.json());
-    if (owner.isChildTable()) {
-      for (Item item : fields.items()) {
-        if (owner.prefix().equals(item.array() + ".")) {
-          List<Object> key = List.of(row.id(), item.position());
-          set(
-              fitting(item.cells(), elementMismatches.get(key)),
-              "parent_id = ? AND position = ?",
-              key);
-        }
-      }
-      return;
-    }
-    List<Cell> cells = fitting(fields.cells(), row.mismatches());
-    String end = row.end();
-    if (!owner.isHistory()) {
+  @Override
+  public void add(FillSource.StoredRow row) {
+    List<Cell> cells = fitting(row.cells(), row.mismatches());
+    if (row.hasEnded() && !owner.isHistory()) {
       // Leave out the fields that have become private. No snapshot replaces a soft-deleted row, so
       // its document can still have their clear values.
-      cells.removeIf(it -> end != null && newlyPrivate.contains(it.field()));
-      set(cells, "id = ?", List.of(row.id()));
-    } else if (end == null) {
-      set(cells, "id = ? AND valid_to IS NULL", List.of(row.id()));
-    } else if (!cells.isEmpty()) {
-      // Match the document too: a history has no key, and several states can end in one second.
-      set(
-          cells,
-          "id = ? AND valid_to = %s AND %s = ?"
-              .formatted(dialect.dml().timestampParameter(), DOCUMENT),
-          List.of(row.id(), end, row.json()));
+      cells.removeIf(it -> newlyPrivate.contains(it.field()));
+    }
+    if (!(row.hasEnded() && owner.isHistory() && cells.isEmpty())) {
+      set(cells, row.condition(), row.key());
     }
   }
 
-  private List<Cell> fitting(List<Cell> cells, @Nullable String mismatches) {
-    List<String> listed = FieldValues.fieldNamesIfValid(mismatches);
+  private List<Cell> fitting(List<Cell> cells, List<String> listed) {
     List<Cell> fitting = new ArrayList<>();
     for (Cell cell : cells) {
       ColumnType type = types.get(cell.field());
@@ -254,7 +122,8 @@ final class ColumnFill {
     return name + " = " + (fillsOnlyCopies() ? "coalesce(%s, %s)".formatted(name, value) : value);
   }
 
-  private void send() throws SQLException {
+  @Override
+  public void send() throws SQLException {
     String assignments = columns.stream().map(this::assignment).collect(Collectors.joining(", "));
     for (Map.Entry<String, List<@Nullable Object[]>> each : updates.entrySet()) {
       dialect.ddl().widenForValues(connection, owner.table(), columns, each.getValue());

@@ -51,6 +51,7 @@ final class PostponedTable {
   private final DocumentCells documents;
   private final PostponedMessages messages;
   private final String name;
+  private final TextFillPass texts;
 
   private Duration wait = ExclusiveStatements.SHORT_WAIT;
 
@@ -111,6 +112,7 @@ final class PostponedTable {
     this.documents = documents;
     this.messages = new PostponedMessages(dialect, name);
     this.name = name;
+    this.texts = new TextFillPass(tables, documents, name);
   }
 
   /** Takes the next step. Call {@link #committed} or {@link #failed} afterwards. */
@@ -122,7 +124,11 @@ final class PostponedTable {
     }
     List<FieldColumn> late =
         owner != null && postponed.hasColumns(name) ? lateColumns(owner) : List.of();
-    return owner == null || late.isEmpty() ? discard() : complete(owner, late);
+    if (owner != null && !late.isEmpty()) {
+      return complete(owner, late);
+    }
+    Optional<Outcome> fromText = owner == null ? Optional.empty() : texts.step(owner);
+    return fromText.isPresent() ? fromText.get() : discard();
   }
 
   private Outcome drop(TableOwner owner, CopyState collections) throws SQLException {
@@ -245,8 +251,11 @@ final class PostponedTable {
     for (FieldColumn column : ended.columns) {
       catalog.setMissing(name, column.field(), false);
     }
-    postponed.remove(name);
+    postponed.removeColumns(name);
     tables.close(owner.namespace());
+    if (postponed.textFill(name).isPresent()) {
+      return new Continues(messages.readingText());
+    }
     return new Done(
         new RelatedTables(dialect, connection)
             .of(name, RelatedTables.HISTORY)
@@ -254,6 +263,7 @@ final class PostponedTable {
   }
 
   void committed() {
+    texts.committed();
     if (!pass.open.isEmpty()) {
       pass.after = pass.open.getLast();
       pass.size = Math.min(UnfilledRows.PAGE, 2 * pass.size);
@@ -269,7 +279,7 @@ final class PostponedTable {
     List<String> ids = pass.open;
     pass.open = List.of();
     if (ids.isEmpty()) {
-      return new Blocked(why, messages.failed(why), true);
+      return texts.failed(why, error).orElse(new Blocked(why, messages.failed(why), true));
     }
 
     if (error == TableError.TABLE || error == TableError.LOCK || error == TableError.PASSING) {

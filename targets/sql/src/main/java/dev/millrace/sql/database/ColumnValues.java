@@ -128,6 +128,9 @@ public interface ColumnValues extends ColumnStorage {
   /** The type of the column with the names of fields whose values did not fit. */
   String mismatchesType();
 
+  /** Returns the SQL placeholder for {@code _mismatches}, which is bound as a JSON array. */
+  String mismatchesParameter();
+
   /** Returns the expression that selects {@code _mismatches} as a JSON array. */
   String selectedMismatches();
 

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 
 /**
@@ -21,6 +22,9 @@ import org.bson.BsonDocument;
  */
 public final class ColumnSettings {
   static final String NAME = "millrace_column_settings";
+
+  /** Versions before 2.0 write no such key, and remove it when they start. */
+  private static final String READS_TEXT = "reads_text";
 
   private final Dialect dialect;
   private final String pipeline;
@@ -43,13 +47,36 @@ public final class ColumnSettings {
     BsonDocument settings =
         StoredRules.write(rules.usual())
             .append("collections", StoredRules.writeMap(rules.named(), StoredRules::write));
+    if (before.filter(it -> it.containsKey(READS_TEXT)).isPresent()) {
+      settings.append(READS_TEXT, BsonBoolean.TRUE);
+    }
     if (before.equals(Optional.of(settings))) {
       return Optional.empty();
     }
+    store(own, settings);
+    return before.map(ColumnSettings::parse);
+  }
+
+  /**
+   * Records that the pipeline's columns read numbers and dates from text. Call it after {@link
+   * #replace}.
+   *
+   * @return whether that is new, so that older rows can lack such values
+   */
+  public boolean noteThatTextIsRead(Connection connection) throws SQLException {
+    OwnTable own = new OwnTable(dialect, connection, NAME);
+    BsonDocument settings = stored(own).orElseThrow();
+    if (settings.containsKey(READS_TEXT)) {
+      return false;
+    }
+    store(own, settings.append(READS_TEXT, BsonBoolean.TRUE));
+    return true;
+  }
+
+  private void store(OwnTable own, BsonDocument settings) throws SQLException {
     own.update(
         "INSERT INTO %s VALUES (?, ?) ON CONFLICT (pipeline) DO UPDATE SET settings = excluded.settings",
         pipeline, dialect.storable(settings.toJson()));
-    return before.map(ColumnSettings::parse);
   }
 
   /**

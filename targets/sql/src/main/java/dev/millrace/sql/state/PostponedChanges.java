@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records in {@code millrace_postponed} the new columns and table drops that a batch could not
@@ -25,6 +26,12 @@ public final class PostponedChanges {
   static final String NAME = "millrace_postponed";
   private static final String ADD = "add column";
   private static final String DROP = "drop table";
+
+  /**
+   * In such an entry, {@code field_path} has the last id that is done, after a {@code >}. Versions
+   * before 2.0 delete the entry.
+   */
+  private static final String TEXT_FILL = "fill from text";
 
   private final Dialect dialect;
   private final Connection connection;
@@ -122,6 +129,36 @@ public final class PostponedChanges {
     note(table, ADD, field, why);
   }
 
+  /** Begins a {@code TextFillPass}, in place of an unfinished one. */
+  public void postponeTextFill(String table, Refusal why) throws SQLException {
+    removeTextFill(table);
+    note(table, TEXT_FILL, "", why);
+  }
+
+  /** Returns how far the table's {@code TextFillPass} has come; empty if it has none. */
+  public Optional<Progress> textFill(String table) throws SQLException {
+    return own
+        .texts("SELECT field_path FROM %s WHERE table_name = ? AND change = ?", table, TEXT_FILL)
+        .stream()
+        .findFirst()
+        .map(it -> new Progress(it.isEmpty() ? null : it.substring(1)));
+  }
+
+  /**
+   * @param after the last id that is done; null at the beginning
+   */
+  public record Progress(@Nullable String after) {}
+
+  public void advanceTextFill(String table, String id) throws SQLException {
+    own.enqueue(
+        "UPDATE %s SET field_path = ? WHERE table_name = ? AND change = ?",
+        ">" + id, table, TEXT_FILL);
+  }
+
+  public void removeTextFill(String table) throws SQLException {
+    own.enqueue("DELETE FROM %s WHERE table_name = ? AND change = ?", table, TEXT_FILL);
+  }
+
   /** Drops a table. If that fails, postpones the drop, and the caller must delete the rows. */
   public Optional<Refusal> dropNowOrLater(String table) throws SQLException {
     Optional<Refusal> refusal = exclusive.attempt(table, dropSql(table));
@@ -163,6 +200,10 @@ public final class PostponedChanges {
 
   public void removeDrop(String table) throws SQLException {
     own.enqueue("DELETE FROM %s WHERE table_name = ? AND change = ?", table, DROP);
+  }
+
+  public void removeColumns(String table) throws SQLException {
+    own.enqueue("DELETE FROM %s WHERE table_name = ? AND change = ?", table, ADD);
   }
 
   public void remove(String table) throws SQLException {

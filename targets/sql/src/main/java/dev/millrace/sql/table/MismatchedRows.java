@@ -8,10 +8,14 @@ import dev.millrace.writer.columns.FieldValues;
 import dev.millrace.writer.columns.TableShape;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the rows whose columns lack values. They have an index of their own, which is usually
@@ -20,6 +24,11 @@ import java.util.Set;
 public final class MismatchedRows {
   private static final String LABEL = "mismatches";
   private static final String CONDITION = TableShape.MISMATCHES + " IS NOT NULL";
+
+  /** The rows that one {@link #page} reads. Without the index, most of them lack nothing. */
+  private static final int PAGE_ROWS = 500;
+
+  private static final int PAGE_ROWS_WITHOUT_INDEX = 5_000;
 
   private final Dialect dialect;
   private final Set<String> indexed;
@@ -50,6 +59,50 @@ public final class MismatchedRows {
         ? "(SELECT 1 FROM %s WHERE %s ORDER BY id LIMIT 1) = 1"
             .formatted(dialect.quoted(table), CONDITION)
         : "1 = 1";
+  }
+
+  /**
+   * @param keys those that the caller should look at, in order
+   * @param last the key after which the next page begins; null at the table's end
+   */
+  public record Page(List<String> keys, @Nullable String last) {
+    public static final Page END = new Page(List.of(), null);
+  }
+
+  /**
+   * Reads a limited number of rows in the order of an indexed column, which need not be unique.
+   *
+   * @param isWanted selects rows by the fields that they list
+   */
+  public Page page(
+      Connection connection,
+      String table,
+      String key,
+      @Nullable String after,
+      Predicate<List<String>> isWanted)
+      throws SQLException {
+    int limit = isIndexedIn(table) ? PAGE_ROWS : PAGE_ROWS_WITHOUT_INDEX;
+    List<String> read = new ArrayList<>();
+    Set<String> wanted = new LinkedHashSet<>();
+    Queries.select(
+        connection,
+        "SELECT %1$s, %2$s FROM %3$s WHERE %1$s %4$s%5$s ORDER BY 1 LIMIT %6$s"
+            .formatted(
+                key,
+                dialect.columnValues().selectedMismatches(),
+                dialect.quoted(table),
+                after == null ? "IS NOT NULL" : "> " + dialect.dml().literal(after),
+                isIndexedIn(table) ? " AND " + CONDITION : "",
+                limit),
+        row -> {
+          read.add(row.getString(1));
+          // The limit can have cut off further rows with the last key.
+          if (read.size() == limit
+              || isWanted.test(FieldValues.fieldNamesIfValid(row.getString(2)))) {
+            wanted.add(read.getLast());
+          }
+        });
+    return read.isEmpty() ? Page.END : new Page(List.copyOf(wanted), read.getLast());
   }
 
   /** Counts, for each field, the matching rows that list it in {@code _mismatches}. */

@@ -55,6 +55,38 @@ public record PostponedMessages(Dialect dialect, String table) {
         .finding();
   }
 
+  public Finding readingText() {
+    return Warning.of(
+            dialect.code(CODE),
+            "Millrace is searching table {table} for numbers and dates in text that an older version has left out of their columns",
+            table)
+        .finding(Finding.Level.OK);
+  }
+
+  public Finding filledFromText(FieldColumn column) {
+    return Warning.of(
+            dialect.code(CODE),
+            "incremental models of table {table} need a full load, because older rows get values in column {column} without a new `changed_at`",
+            table,
+            names(List.of(column)))
+        .advice(
+            "The column now reads text that an older version left out. Load them when the log says that the table has no postponed changes left")
+        .naming("table", table)
+        .finding();
+  }
+
+  public Finding textRejected(Refusal why) {
+    return Warning.of(
+            dialect.code(CODE),
+            "some older rows of table {table} stay without the numbers or dates that they have as text, because {}",
+            table,
+            why.reason())
+        .advice(
+            "They list these fields in `_mismatches`. Remove the cause, and run `millrace snapshot`")
+        .naming("table", table)
+        .finding();
+  }
+
   public Finding undropped(Refusal why) {
     return Warning.of(
             dialect.code(CODE),

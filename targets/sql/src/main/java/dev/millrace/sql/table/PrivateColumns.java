@@ -64,6 +64,15 @@ public final class PrivateColumns {
         .collect(Collectors.toSet());
   }
 
+  /**
+   * Whether the column's field is private, is inside a private one, or contains one.
+   *
+   * @param prefix for a child table, the array's path and a dot; otherwise empty
+   */
+  public boolean isPrivate(String prefix, FieldColumn column) {
+    return !privatePathsOf(prefix, column).isEmpty();
+  }
+
   private List<String> privatePathsOf(String prefix, FieldColumn column) {
     boolean isWholeElement = !prefix.isEmpty() && column.field().equals(Item.VALUE);
     String path =

@@ -223,6 +223,11 @@ enum SqliteValues implements ColumnValues {
   }
 
   @Override
+  public String mismatchesParameter() {
+    return "?";
+  }
+
+  @Override
   public String selectedMismatches() {
     return TableShape.MISMATCHES;
   }

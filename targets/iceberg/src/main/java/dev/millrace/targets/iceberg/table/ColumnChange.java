@@ -9,11 +9,13 @@ import org.apache.iceberg.types.Type;
  *
  * @param column as it is
  * @param next as it will be, but with its present id
+ * @param readsTexts whether the column gets its {@link UnreadTexts}
  */
-public record ColumnChange(RowFormat.Column column, RowFormat.Column next, String name, Type type) {
+public record ColumnChange(
+    RowFormat.Column column, RowFormat.Column next, String name, Type type, boolean readsTexts) {
   /** Whether the rows must be written again. */
   public boolean changesValues(Schema schema) {
-    return column.type() != next.type() || !type.equals(schema.findType(column.id()));
+    return readsTexts || column.type() != next.type() || !type.equals(schema.findType(column.id()));
   }
 
   /**

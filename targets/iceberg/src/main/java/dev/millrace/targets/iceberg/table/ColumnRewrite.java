@@ -85,7 +85,12 @@ public final class ColumnRewrite {
                 types.stream().<Type>map(Types::fromPrimitiveString).toList(), table, column.id())
             .ifPresent(type ->
                 changes.add(
-                    new ColumnChange(column, column, before.describe(column).name(), type)));
+                    new ColumnChange(
+                        column,
+                        column,
+                        before.describe(column).name(),
+                        type,
+                        /* readsTexts= */ false)));
       }
     }
     changes.forEach(it ->

@@ -1,5 +1,6 @@
 package dev.millrace.targets.iceberg.table;
 
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -39,7 +40,7 @@ public final class NumberSurvey {
   public void add(Object cell) {
     Object number = IcebergValues.unwrapped(cell);
     hasDoubles |= number instanceof Double;
-    hasDecimals |= number instanceof Decimal128;
+    hasDecimals |= number instanceof Decimal128 || number instanceof BigDecimal;
     Predicate<Type> holds = IcebergValues.holders(number);
     for (int i = 0; i < countsByType.length; i++) {
       countsByType[i] += holds.test(TYPES.get(i)) ? 1 : 0;

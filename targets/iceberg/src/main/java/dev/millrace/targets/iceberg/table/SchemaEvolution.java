@@ -9,17 +9,20 @@ import dev.millrace.model.RawValue;
 import dev.millrace.table.Cell;
 import dev.millrace.table.CellReader;
 import dev.millrace.table.ColumnType;
+import dev.millrace.table.FieldRules;
 import dev.millrace.targets.iceberg.settings.IcebergSettings;
 import dev.millrace.targets.iceberg.settings.TableLayout;
 import dev.millrace.writer.columns.ColumnChooser;
 import dev.millrace.writer.columns.FieldColumn;
 import dev.millrace.writer.columns.NamesakeColumns;
+import dev.millrace.writer.columns.TextValues;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -133,6 +136,8 @@ public final class SchemaEvolution {
 
   private Map<String, NumberSurvey> numbers(Namespace collection, Collection<List<Cell>> rows) {
     Map<String, NumberSurvey> numbers = new HashMap<>();
+    Map<String, NumberSurvey> texts = new HashMap<>();
+    FieldRules rules = settings.tables().columns().rules().of(collection);
     Stream.concat(
             rows.stream(), chooser.sample(collection).stream().map(it -> cells(collection, it)))
         .flatMap(List::stream)
@@ -140,8 +145,13 @@ public final class SchemaEvolution {
           Object value = cell.value();
           if (cell.type() == ColumnType.NUMBER && value != null) {
             numbers.computeIfAbsent(cell.field(), any -> new NumberSurvey()).add(value);
+          } else if (rules.types().get(cell.field()) == ColumnType.NUMBER) {
+            Optional.ofNullable(TextValues.read(cell, ColumnType.NUMBER))
+                .ifPresent(texts.computeIfAbsent(cell.field(), any -> new NumberSurvey())::add);
           }
         });
+    // Text decides only for a field without numbers, whose number column a setting asks for.
+    texts.forEach(numbers::putIfAbsent);
     return numbers;
   }
 

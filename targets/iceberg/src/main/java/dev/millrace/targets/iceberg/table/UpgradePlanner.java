@@ -2,11 +2,15 @@ package dev.millrace.targets.iceberg.table;
 
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
+import dev.millrace.table.Cell;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.FieldRules;
 import dev.millrace.table.NameWarnings;
 import dev.millrace.targets.iceberg.settings.IcebergSettings;
 import dev.millrace.writer.columns.ColumnChooser;
+import dev.millrace.writer.columns.FieldColumn;
+import dev.millrace.writer.columns.FieldPaths;
+import dev.millrace.writer.columns.TextValues;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,12 +22,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.iceberg.FileScanTask;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.Types;
+import org.jspecify.annotations.Nullable;
 
 /** Finds what {@code tables upgrade} must change in the columns of one table. */
 public final class UpgradePlanner {
@@ -100,6 +106,11 @@ public final class UpgradePlanner {
   public List<ColumnChange> changes() {
     Map<RowFormat.Column, String> names = names();
     Set<String> lacking = new Mismatches().count(table).keySet();
+    Set<String> unread = new UnreadTexts(format, settings.json()).fieldsIn(table, lacking);
+    // The documents of older rows can have the clear value of a field that is private now.
+    for (String path : settings.tables().columns().declared().privatePaths(collection)) {
+      unread.removeIf(field -> FieldPaths.overlaps(field, path));
+    }
     Set<String> taken = new HashSet<>(SchemaEvolution.takenNames(table));
     taken.addAll(names.values());
     List<ColumnChange> changes = new ArrayList<>();
@@ -123,12 +134,13 @@ public final class UpgradePlanner {
               ? numberType(column, lacksValues)
               : IcebergValues.type(type, new NumberSurvey());
       String name = names.getOrDefault(column, format.describe(column).name());
-      ColumnChange change = new ColumnChange(column, next, name, stored);
+      boolean readsTexts = unread.contains(column.field());
+      ColumnChange change = new ColumnChange(column, next, name, stored, readsTexts);
       if (change.changesValues(table.schema()) && Arrangement.hasPartitionNamed(table, name)) {
         // Iceberg lets only the present column share its name with a partition.
         name = ColumnChooser.name(settings.names(), rules, column.field(), taken);
         taken.add(name);
-        change = new ColumnChange(column, next, name, stored);
+        change = new ColumnChange(column, next, name, stored, readsTexts);
       }
       if (names.containsKey(column)
           || !next.equals(column)
@@ -154,6 +166,7 @@ public final class UpgradePlanner {
     NumberSurvey mismatchedNumbers = new NumberSurvey();
     forEachNumber(
         column,
+        ColumnType.NUMBER::fitted,
         it -> {
           if (IcebergValues.stored(present, it) == null) {
             mismatchedNumbers.add(it);
@@ -163,13 +176,16 @@ public final class UpgradePlanner {
         .orElse(present);
   }
 
+  /** Includes text, because the user asks for a number column in place of another one. */
   private NumberSurvey storedNumbers(RowFormat.Column column) {
     NumberSurvey numbers = new NumberSurvey();
-    forEachNumber(column, numbers::add);
+    FieldColumn next = new FieldColumn(column.field(), "", ColumnType.NUMBER);
+    forEachNumber(column, cell -> TextValues.fitted(next, cell), numbers::add);
     return numbers;
   }
 
-  private void forEachNumber(RowFormat.Column column, Consumer<Object> visitor) {
+  private void forEachNumber(
+      RowFormat.Column column, Function<Cell, @Nullable Object> number, Consumer<Object> visitor) {
     StoredDocument document = new StoredDocument(settings.json());
     for (FileScanTask task : Snapshots.files(table).values()) {
       ParquetFiles.readLive(
@@ -178,10 +194,7 @@ public final class UpgradePlanner {
           table.schema().select(RowFormat.DOCUMENT),
           row -> {
             document.read(row, List.of(column.field()));
-            document
-                .cell(column.field(), ColumnType.NUMBER)
-                .map(ColumnType.NUMBER::fitted)
-                .ifPresent(visitor);
+            document.cell(column.field(), ColumnType.NUMBER).map(number).ifPresent(visitor);
           });
     }
   }

@@ -13,6 +13,7 @@ import dev.millrace.targets.iceberg.table.Mismatches;
 import dev.millrace.targets.iceberg.table.NumberSurvey;
 import dev.millrace.targets.iceberg.table.RowFormat;
 import dev.millrace.targets.iceberg.table.TableLabel;
+import dev.millrace.writer.columns.TextValues;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -131,6 +132,13 @@ final class ColumnGaps {
   private Phrase advice(
       Namespace collection, Table table, RowFormat.Column column, MissingField field) {
     Phrase retyping = ColumnAdvice.phrase(collection, field);
+    if (TextValues.areReadBy(new RowFormat(table).describe(column))
+        && seen.keySet().stream().noneMatch(it -> it.path().equals(column.field()))) {
+      retyping =
+          Phrase.of(
+              "If a version before 2.0 has left out numbers or dates in text, stop the pipeline and run `millrace tables upgrade`. {}",
+              retyping);
+    }
     if (column.type() != ColumnType.NUMBER) {
       return retyping;
     }

@@ -139,6 +139,11 @@ public record PostgresValues(ServerEncoding encoding) implements ColumnValues {
   }
 
   @Override
+  public String mismatchesParameter() {
+    return "ARRAY(SELECT jsonb_array_elements_text(CAST(? AS JSONB)))";
+  }
+
+  @Override
   public String selectedMismatches() {
     return "CAST(to_jsonb(%s) AS TEXT)".formatted(TableShape.MISMATCHES);
   }
