@@ -25,7 +25,9 @@ public record MissingField(String path, Cause cause) implements Comparable<Missi
     /** The values cannot be converted to the type that a user has given their column. */
     NOT_CONVERTIBLE(".\\:"),
     /** The values have their column's type, as NaN does, so another type does not help. */
-    RIGHT_TYPE(".\\!");
+    RIGHT_TYPE(".\\!"),
+    /** The column has the nearest double in place of each of these numbers. */
+    ROUNDED(".\\#");
 
     /** Stored data, which must not change. No real path ends with such an escape. */
     private final String suffix;

@@ -20,6 +20,7 @@ class MissingFieldTest {
           a.\\- | a | UNMAPPED
           a.\\: | a | NOT_CONVERTIBLE
           a.\\! | a | RIGHT_TYPE
+          a.\\# | a | ROUNDED
           """)
   void readsAndWritesStoredTexts(String stored, String path, MissingField.Cause cause) {
     assertThat(MissingField.decode(stored)).isEqualTo(cause.in(path));

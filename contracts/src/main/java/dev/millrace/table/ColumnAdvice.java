@@ -44,6 +44,11 @@ public final class ColumnAdvice {
       case RIGHT_TYPE ->
           Phrase.of(
               "The type is right, but the database cannot store some values in the column, such as NaN, very distant dates, text with a NUL character, or those of too wide a row. Read them from the row's whole document");
+      case ROUNDED ->
+          Phrase.of(
+              "The column stores doubles, which keep about 15 digits. The row's document has the exact numbers. To accept that, give the field the type number in `types`. To store all digits as text, run `{} {name}=text`",
+              RETYPE,
+              argument(namespace, field.path()));
       case MAPPING ->
           Phrase.of(
               "{}. If the field has a new type, run `millrace rebuild {collection}`",

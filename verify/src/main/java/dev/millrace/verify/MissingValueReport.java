@@ -55,13 +55,20 @@ public record MissingValueReport(Map<Namespace, Map<MissingField, Long>> counts)
 
       return new Remark(
           Phrase.of(
-              cause.isOfIndex()
-                  ? "{collection}: searches in field {field} miss {} that the mapping cannot hold exactly"
-                  : "{collection}: the column of field {field} lacks {}, stored there as NULL or as text",
+              pattern(),
               collection,
               MissingValues.inSentence(path),
               Phrase.counted(count, "value")),
           ColumnAdvice.phrase(collection, cause.in(path)));
+    }
+
+    private String pattern() {
+      if (cause == Cause.ROUNDED) {
+        return "{collection}: the column of field {field} has rounded {}";
+      }
+      return cause.isOfIndex()
+          ? "{collection}: searches in field {field} miss {} that the mapping cannot hold exactly"
+          : "{collection}: the column of field {field} lacks {}, stored there as NULL or as text";
     }
   }
 }

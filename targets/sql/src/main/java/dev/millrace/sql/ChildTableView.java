@@ -1,6 +1,7 @@
 package dev.millrace.sql;
 
 import dev.millrace.json.JsonBuffer;
+import dev.millrace.model.MissingField;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.database.ManyIds;
 import dev.millrace.sql.state.ColumnCatalog;
@@ -121,5 +122,18 @@ record ChildTableView(
         .filter(item -> item.array().equals(path()))
         .flatMap(item -> ValuesAsText.paths(values, item.cells(), rules, path() + ".").stream())
         .toList();
+  }
+
+  /**
+   * @param rows the result of {@link #wanted} for these items
+   */
+  List<MissingField> roundedNumbers(List<Item> items, List<Element> rows) {
+    List<Item> own = items.stream().filter(item -> item.array().equals(path)).toList();
+    List<MissingField> rounded = new ArrayList<>();
+    for (int i = 0; i < own.size(); i++) {
+      rounded.addAll(
+          RoundedNumbers.in(columns, rows.get(i).cells(), own.get(i).cells(), path + "."));
+    }
+    return rounded;
   }
 }

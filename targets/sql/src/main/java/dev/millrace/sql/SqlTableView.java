@@ -129,6 +129,10 @@ public final class SqlTableView implements OwnedTables {
       List<ChildTableView> children,
       MissingParts missing,
       UnreadTextView texts) {
+    List<MissingField> roundedNumbers(FieldValues.Fitted values, RowFields row) {
+      return RoundedNumbers.in(fields.orElse(List.of()), values, row.cells(), "");
+    }
+
     /** Whether the other is the same table, perhaps with more columns and child tables. */
     boolean isPartOf(Found other) {
       return name.equals(other.name)
@@ -212,11 +216,12 @@ public final class SqlTableView implements OwnedTables {
     RowFields row = cells.read(namespace, document.bytes(), document.offset());
     FieldValues.Fitted fitted = table.values().of(row.cells());
     table.values().show(fitted, out);
-    boolean fits = fitted.mismatches() == null;
+    boolean fits = fitted.mismatches() == null && table.roundedNumbers(fitted, row).isEmpty();
     for (ChildTableView child : table.children()) {
       List<ChildTableView.Element> elements = child.wanted(row.items());
       child.show(elements, out);
       fits &= elements.stream().allMatch(it -> it.cells().mismatches() == null);
+      fits &= child.roundedNumbers(row.items(), elements).isEmpty();
     }
     if (fits && isShowingRows && valuesAsText(namespace, table, row).isEmpty()) {
       fitting.add(document);
@@ -235,16 +240,23 @@ public final class SqlTableView implements OwnedTables {
       return unread;
     }
     RowFields row = cells.read(namespace, document.bytes(), document.offset());
+    FieldValues.Fitted fitted = table.values().of(row.cells());
     List<MissingField> missing = new ArrayList<>(unread);
-    missing.addAll(table.values().of(row.cells()).missingFields());
+    missing.addAll(fitted.missingFields());
+    missing.addAll(table.roundedNumbers(fitted, row));
     for (ChildTableView child : table.children()) {
-      for (ChildTableView.Element element : child.wanted(row.items())) {
+      List<ChildTableView.Element> elements = child.wanted(row.items());
+      missing.addAll(child.roundedNumbers(row.items(), elements));
+      for (ChildTableView.Element element : elements) {
         element
             .cells()
             .missingFields()
             .forEach(field -> missing.add(field.at(child.path() + "." + field.path())));
       }
     }
+    // With a type in the settings, the user has accepted how the column stores the field.
+    Set<String> typed = config.columns().rules().of(namespace).types().keySet();
+    missing.removeIf(it -> it.cause() == MissingField.Cause.ROUNDED && typed.contains(it.path()));
     valuesAsText(namespace, table, row).forEach(path -> missing.add(MissingField.of(path)));
     return missing;
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.model.Change;
+import dev.millrace.model.MissingField;
 import dev.millrace.model.RawValue;
 import dev.millrace.sql.ColumnFixture;
 import dev.millrace.table.TableOptions;
@@ -13,10 +14,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import org.bson.BsonDocument;
+import org.bson.BsonDouble;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SqliteNumbersTest extends ColumnFixture {
@@ -82,6 +87,69 @@ class SqliteNumbersTest extends ColumnFixture {
           List.of("1"),
           (key, row, version) -> rows.add(new String(row, StandardCharsets.UTF_8)));
       assertThat(rows).containsExactly(expected.toString());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          other REAL | {$numberDecimal: '1234567890123456789.5'}   | n items.n
+          other REAL | {$numberDecimal: '0.10000000000000001'}     | n items.n
+          other REAL | {$numberDecimal: '1E-6000'}                 | n items.n
+          other REAL | {$numberDecimal: '19.9900000000000000000'}  |
+          other REAL | {$numberDecimal: '1234567890123456789'}     |
+          other REAL | {$numberDecimal: '9.31322574615478515625E-10'} |
+          n NUMERIC  | {$numberDecimal: '0.10000000000000001'}     | n items.n
+          n REAL     | {$numberLong: '9007199254740993'}           | n
+          n TEXT     | {$numberDecimal: '0.10000000000000001'}     | items.n
+          """)
+  void verifyNamesTheFieldOfARoundedNumber(
+      String declared, String number, @Nullable String fields) {
+    declare(declared);
+    String order = "{_id: 1, n: %1$s, items: [{n: %1$s}]}".formatted(number);
+    open(settings("{child_tables: ['items']}"));
+    deliver(order(order));
+
+    try (TableView view = place().view(settings("{child_tables: ['items']}"), "orders")) {
+      assertSame(view, "1", BsonDocument.parse(order));
+      assertThat(view.missingValues(ORDERS, RawValue.of(BsonDocument.parse(order))))
+          .map(MissingField::path)
+          .containsExactly(fields == null ? new String[0] : fields.split(" ", -1));
+    }
+    assertThat(lines("SELECT count(n), count(_mismatches) FROM orders")).containsExactly("1|0");
+  }
+
+  @Test
+  void aTypeInTheSettingsAcceptsTheRounding() {
+    TableOptions options = settings("{types: {n: 'number'}}");
+    String order =
+        "{_id: 1, n: %1$s, m: %1$s}".formatted("{$numberDecimal: '0.10000000000000001'}");
+    open(options);
+    deliver(order(order));
+
+    try (TableView view = place().view(options, "orders")) {
+      assertThat(view.missingValues(ORDERS, RawValue.of(BsonDocument.parse(order))))
+          .containsExactly(MissingField.Cause.ROUNDED.in("m"));
+    }
+  }
+
+  @Test
+  void noDoubleCountsAsRounded() {
+    declare("declared REAL");
+    open(settings("{}"));
+    deliver(order("{_id: 1, n: 0.5, declared: 0.5}"));
+    Random random = new Random(1);
+
+    try (TableView view = place().view(settings("{}"), "orders")) {
+      for (int i = 0; i < 5_000; i++) {
+        int exponent = i % 2 == 0 ? random.nextInt(-1080, 1020) : random.nextInt(-70, 70);
+        BsonDouble number = new BsonDouble(Math.scalb(random.nextDouble(-1, 1), exponent));
+        BsonDocument order = new BsonDocument("n", number).append("declared", number);
+        assertThat(view.missingValues(ORDERS, RawValue.of(order))).as("%s", number).isEmpty();
+      }
     }
   }
 }
