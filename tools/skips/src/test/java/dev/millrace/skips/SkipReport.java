@@ -45,6 +45,7 @@ final class SkipReport {
           new Expected(
               "no PostgreSQL 18",
               "they need PostgreSQL 18 with pgvector and PostGIS: set POSTGRES_18_BIN"),
+          new Expected("no German locale", "they build locales: install locales"),
           new Expected("no PgBouncer", "they need PgBouncer: install pgbouncer"),
           new Expected("no psql or jq", "they need psql and jq: install postgresql-client and jq"),
           new Expected("hasChromium", "they need Chromium: install chromium"),

@@ -13,6 +13,7 @@ import dev.millrace.targets.postgres.types.NamedTypes;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.SnapshotMarkers;
+import dev.millrace.testing.SystemTest;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,6 +95,7 @@ class ConversionsTest extends ConversionFixture {
           timestamp(0)   | {$date: '2026-05-01T08:30:00.600Z'}     | 2026-05-01 08:30:01
           date           | '2026-05-01T23:30:00-05:00'             | 2026-05-02
           time           | '08:30'                                 | 08:30:00
+          box[]          | ['(1,1),(0,0)', '(2,2),(0,0)']          | {(1,1),(0,0);(2,2),(0,0)}
           inet           | '10.0.0.1'                              | 10.0.0.1/32
           """)
   void convertsAValue(String type, String value, String expected) {
@@ -110,6 +112,7 @@ class ConversionsTest extends ConversionFixture {
             "numeric(6, 2)",
             "real",
             "float8",
+            "money",
             "text",
             "char(4)",
             "code",
@@ -277,6 +280,33 @@ class ConversionsTest extends ConversionFixture {
     deliver(order("{_id: 1, s: 'done', c: 'abc'}"));
 
     assertThat(lines("SELECT s, c FROM orders")).containsExactly("done|abc");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          state[]       | ALTER TYPE "Progress" ADD VALUE 'done'              | v: ['done'] | {done}
+          "Progress"    | ALTER TYPE "Progress" RENAME VALUE 'open' TO 'new'  | v: 'new'    | new
+          state         | ALTER DOMAIN state SET DEFAULT 'open'               | n: 1        | open
+          int DEFAULT 1 | ALTER TABLE orders ALTER v SET DEFAULT 2            | n: 1        | 2
+          int           | ALTER TABLE orders ALTER v TYPE numeric             | v: 1.5      | 1.5
+          """)
+  @SystemTest
+  void noticesEachKindOfMigrationInTheNextBatch(
+      String type, String migration, String field, String expected) {
+    execute("CREATE DOMAIN state AS \"Progress\"");
+    declare("n integer, v " + type);
+    open(settings("{}"));
+    snapshot("{_id: 1, n: 0, v: null}");
+    deliver(order("{_id: 1, n: 0, v: null}"));
+
+    execute(migration);
+    deliver(order("{_id: 1, %s}".formatted(field)));
+
+    assertThat(lines("SELECT v::text FROM orders")).containsExactly(expected);
   }
 
   @ParameterizedTest

@@ -57,8 +57,9 @@ final class PostgresSchema implements FreshDatabase {
     searchPath = hasSeparateRecords ? name + ", " + records : name;
   }
 
-  private PostgresSchema(PostgresServer withExtensions) {
-    server = () -> withExtensions;
+  /** In another server than the usual one. */
+  PostgresSchema(PostgresServer other) {
+    server = () -> other;
     searchPath = name + ", public";
     records = name;
   }

@@ -80,11 +80,13 @@ public interface ColumnValues extends ColumnStorage {
     return value;
   }
 
-  /**
-   * Returns the SQL for a constant as a column of this type would return it, in the form that
-   * {@link #read} gives.
-   */
+  /** Returns the SQL for a constant, to compare it with a column of this type in the database. */
   String constant(String sqlType, String expression);
+
+  /** Returns the SQL for a constant in the form that {@link #read} gives for this type. */
+  default String constant(UserType type, String expression) {
+    return constant(type.sql(), expression);
+  }
 
   /** Whether the name belongs to a system column, or is not allowed for a column. */
   boolean isReserved(String name);

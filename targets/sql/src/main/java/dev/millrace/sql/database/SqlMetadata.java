@@ -50,6 +50,14 @@ public interface SqlMetadata {
       throws SQLException;
 
   /**
+   * Returns a text that changes with the types and defaults of a table's columns. Empty if {@link
+   * #columnDefinitions} costs no more than such a text would.
+   */
+  default Optional<String> typesRevision(Connection connection, String table) throws SQLException {
+    return Optional.empty();
+  }
+
+  /**
    * Looks up a type that the setting {@code types} names. Use the result only to create a column.
    *
    * @throws dev.millrace.model.MillraceException {@code Fatal} if the database has no such type

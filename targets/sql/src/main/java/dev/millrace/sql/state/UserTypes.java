@@ -51,13 +51,10 @@ public record UserTypes(Dialect dialect, Connection connection) {
     if (conversion.isEmpty()) {
       return column;
     }
-    FieldColumn typed =
-        column.with(
-            new UserType(
-                definition.sqlType(),
-                conversion.get(),
-                null,
-                hasComputedDefault(column, definition)));
+    UserType type =
+        new UserType(
+            definition.sqlType(), conversion.get(), null, hasComputedDefault(column, definition));
+    FieldColumn typed = column.with(type);
     Optional<String> sql = defaultSql(column, definition);
     if (sql.isEmpty()) {
       return typed;
@@ -65,7 +62,7 @@ public record UserTypes(Dialect dialect, Connection connection) {
     List<UserType.Default> found = new ArrayList<>();
     Queries.select(
         connection,
-        "SELECT " + dialect.columnValues().constant(definition.sqlType(), sql.get()),
+        "SELECT " + dialect.columnValues().constant(type, sql.get()),
         row ->
             Optional.ofNullable(dialect.columnValues().read(row, 1, typed))
                 .ifPresent(value -> found.add(new UserType.Default(sql.get(), value))));
@@ -89,10 +86,7 @@ public record UserTypes(Dialect dialect, Connection connection) {
    * added a label to an enum, or widened a column, an outdated conversion would reject values that
    * fit.
    */
-  public boolean areCurrent(String table, List<FieldColumn> columns) throws SQLException {
-    if (columns.stream().allMatch(it -> it.userType() == null)) {
-      return true;
-    }
+  boolean areCurrent(String table, List<FieldColumn> columns) throws SQLException {
     Map<String, ColumnDefinition> definitions =
         dialect.metadata().columnDefinitions(connection, table);
     return columns.stream().allMatch(it -> isCurrent(it, definitions.get(it.name())));

@@ -13,7 +13,7 @@ import dev.millrace.sql.state.ColumnCatalog;
 import dev.millrace.sql.state.RelatedTables;
 import dev.millrace.sql.state.TableNames;
 import dev.millrace.sql.state.TableNumbers;
-import dev.millrace.sql.state.UserTypes;
+import dev.millrace.sql.state.UserTypeWatch;
 import dev.millrace.table.Cell;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.FieldRules;
@@ -61,6 +61,7 @@ public final class ChildTables implements RelatedRows {
   private final TableShape parent;
   private final FieldRules rules;
   private final ColumnCatalog catalog;
+  private final UserTypeWatch userTypes;
   private final ColumnPlanner planner;
   private final TenantColumns tenants;
   private final ColumnReview review;
@@ -91,6 +92,7 @@ public final class ChildTables implements RelatedRows {
     this.tenants = tenants;
     this.review = review;
     this.catalog = new ColumnCatalog(dialect, connection);
+    this.userTypes = new UserTypeWatch(dialect, connection);
     for (String path : rules.childTables()) {
       children.add(new Child(path, name(path, names)));
     }
@@ -201,6 +203,11 @@ public final class ChildTables implements RelatedRows {
     for (Child child : children) {
       child.addColumns(rows);
     }
+  }
+
+  @Override
+  public List<TableColumns> columns() {
+    return children.stream().map(it -> it.table).toList();
   }
 
   @Override
@@ -400,7 +407,7 @@ public final class ChildTables implements RelatedRows {
               .map(Item::cells)
               .filter(it -> !it.isEmpty())
               .toList();
-      if (!new UserTypes(dialect, connection).areCurrent(name, columns)) {
+      if (!userTypes.areCurrent(name, columns)) {
         reloadColumns();
       }
       settle(planner.firstTypes(table, cells), cells);

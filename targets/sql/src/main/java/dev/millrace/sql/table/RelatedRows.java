@@ -1,8 +1,10 @@
 package dev.millrace.sql.table;
 
 import dev.millrace.table.Row;
+import dev.millrace.writer.columns.TableColumns;
 import java.sql.SQLException;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -23,6 +25,11 @@ public interface RelatedRows extends AutoCloseable {
    * separately before the write, because the changes stay even if the rows are rejected.
    */
   default void prepare(Collection<Row> rows) throws SQLException {}
+
+  /** Returns the columns of the tables that get their values from documents, not from rows. */
+  default List<TableColumns> columns() {
+    return List.of();
+  }
 
   /** Called before these rows are written. The write skips rows whose stored version is newer. */
   default void writing(Map<String, Row> rows) throws SQLException {}

@@ -14,7 +14,7 @@ import dev.millrace.sql.state.PostponedChanges;
 import dev.millrace.sql.state.RelatedTables;
 import dev.millrace.sql.state.TableNames;
 import dev.millrace.sql.state.TableNumbers;
-import dev.millrace.sql.state.UserTypes;
+import dev.millrace.sql.state.UserTypeWatch;
 import dev.millrace.table.Cell;
 import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.ColumnRules;
@@ -53,6 +53,7 @@ public final class TypedTables {
   private final DeclaredTypes declared;
   private final boolean softDeletes;
   private final ColumnCatalog catalog;
+  private final UserTypeWatch userTypes;
   private final TableNames names;
   private final SkippedWrites skipped;
 
@@ -94,6 +95,7 @@ public final class TypedTables {
     this.warnings = warnings;
     this.planner = new ColumnPlanner(dialect, options, warnings::fieldsWithoutColumns);
     this.late = new LateColumns(dialect, connection, postponed, warnings);
+    this.userTypes = new UserTypeWatch(dialect, connection);
     this.recovery = new ColumnRecovery(database, connection, config, warnings);
     this.declaredColumns =
         new DeclaredColumns(new DeclaredTables(dialect, connection, pipeline), config, warnings);
@@ -172,7 +174,7 @@ public final class TypedTables {
 
   /** Whether the columns still have the types that they had when the table was opened. */
   public boolean hasCurrentTypes(TableColumns table) throws SQLException {
-    return new UserTypes(dialect, connection).areCurrent(table.name(), table.present());
+    return userTypes.areCurrent(table.name(), table.present());
   }
 
   /** Creates a collection's table, with columns for the fields of these rows and of a sample. */

@@ -63,7 +63,15 @@ public final class PostgresSession {
               "lock_timeout = '10s'",
               // The driver sends the machine's zone, which would decide the day of a column of type
               // date.
-              "TimeZone = 'UTC'"));
+              "TimeZone = 'UTC'",
+              // These are the server's defaults. Other choices change how it reads or prints a
+              // value.
+              // DateStyle and lc_monetary stay, because users' triggers and prices depend on them.
+              "IntervalStyle = postgres",
+              "extra_float_digits = 1",
+              "bytea_output = hex",
+              "array_nulls = on",
+              "xmloption = content"));
 
   private PostgresSession(PostgresUrl url, Connection driver, @Nullable DrainingSocket socket)
       throws SQLException {

@@ -240,6 +240,11 @@ record PostgresMetadata(PostgresDialect dialect) implements SqlMetadata {
   }
 
   @Override
+  public Optional<String> typesRevision(Connection connection, String table) throws SQLException {
+    return Optional.of(TypeCatalog.revision(connection, dialect.quoted(table)));
+  }
+
+  @Override
   public UserType namedType(Connection connection, String name) throws SQLException {
     return NamedTypes.resolve(connection, Identifiers.quote(dialect.schema()), name);
   }

@@ -10,6 +10,7 @@ import dev.millrace.targets.postgres.types.TypeCatalog;
 import dev.millrace.writer.columns.FieldColumn;
 import dev.millrace.writer.columns.TableShape;
 import dev.millrace.writer.columns.internal.types.Conversion;
+import dev.millrace.writer.columns.internal.types.UserType;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
@@ -69,6 +70,12 @@ public record PostgresValues(ServerEncoding encoding) implements ColumnValues {
   }
 
   @Override
+  public String constant(UserType type, String expression) {
+    return ((PostgresConversion) type.conversion())
+        .asText("CAST(%s AS %s)".formatted(expression, type.sql()));
+  }
+
+  @Override
   public boolean isReserved(String name) {
     return name.isEmpty() || SYSTEM.contains(name);
   }
@@ -92,11 +99,9 @@ public record PostgresValues(ServerEncoding encoding) implements ColumnValues {
 
   @Override
   public String parameter(FieldColumn column) {
-    return "CAST(? AS %s)"
-        .formatted(
-            PostgresConversion.of(column)
-                .map(PostgresConversion::castType)
-                .orElse(typeName(column.type())));
+    return PostgresConversion.of(column)
+        .map(it -> it.cast("?"))
+        .orElseGet(() -> "CAST(? AS %s)".formatted(typeName(column.type())));
   }
 
   @Override
@@ -110,7 +115,10 @@ public record PostgresValues(ServerEncoding encoding) implements ColumnValues {
               // A user may have altered the column to text.
               .formatted("CAST(%s AS TIMESTAMPTZ)".formatted(name));
       case BINARY -> name;
-      default -> "CAST(%s AS TEXT)".formatted(name);
+      default ->
+          PostgresConversion.of(column)
+              .map(it -> it.asText(name))
+              .orElseGet(() -> "CAST(%s AS TEXT)".formatted(name));
     };
   }
 
@@ -163,7 +171,7 @@ public record PostgresValues(ServerEncoding encoding) implements ColumnValues {
    */
   static String cast(FieldColumn column, String parameter) {
     return PostgresConversion.of(column)
-        .map(it -> parameter + "::" + it.castType())
+        .map(it -> it.cast(parameter))
         .orElseGet(() -> cast(column.type(), parameter));
   }
 

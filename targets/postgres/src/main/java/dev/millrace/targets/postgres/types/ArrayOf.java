@@ -5,6 +5,9 @@ import dev.millrace.table.Cell;
 import dev.millrace.table.ColumnType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.bson.BsonArray;
@@ -14,14 +17,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Converts an array, or a BSON vector, to an SQL array. It fits only if all its elements do. Arrays
  * inside it become further dimensions, so they must have equal lengths.
+ *
+ * @param delimiter the element type's {@code typdelim}: a comma, except for {@code box} and the
+ *     types of PostGIS
  */
-record ArrayOf(PostgresConversion element) implements PostgresConversion {
+record ArrayOf(PostgresConversion element, char delimiter) implements PostgresConversion {
   /** MAXDIM in the server. */
   private static final int MAX_DIMENSIONS = 6;
 
-  /** Matches a brace, a quoted element or a bare one in the text of an array. */
-  private static final Pattern TOKEN =
-      Pattern.compile("(?s)[{}]|\"(?:[^\"\\\\]++|\\\\.)*+\"|[^{},\"]++");
+  /**
+   * For each delimiter, matches a brace, a quoted element or a bare one in the text of an array.
+   */
+  private static final Map<Character, Pattern> TOKENS = new ConcurrentHashMap<>();
 
   private static final Pattern ESCAPE = Pattern.compile("(?s)\\\\(.)");
 
@@ -67,8 +74,10 @@ record ArrayOf(PostgresConversion element) implements PostgresConversion {
     }
     out.append('{');
     for (int i = 0; i < array.size(); i++) {
-      if (!append(
-          array.get(i), lengths.subList(1, lengths.size()), out.append(i == 0 ? "" : ","))) {
+      if (i > 0) {
+        out.append(delimiter);
+      }
+      if (!append(array.get(i), lengths.subList(1, lengths.size()), out)) {
         return false;
       }
     }
@@ -97,7 +106,8 @@ record ArrayOf(PostgresConversion element) implements PostgresConversion {
       return json.quoted(text).toByteArray();
     }
     boolean isFirst = true;
-    for (Matcher tokens = TOKEN.matcher(text); tokens.find(); ) {
+    for (Matcher tokens = TOKENS.computeIfAbsent(delimiter, ArrayOf::token).matcher(text);
+        tokens.find(); ) {
       String token = tokens.group();
       json.ascii(isFirst || token.equals("}") ? "" : ", ");
       isFirst = token.equals("{");
@@ -116,6 +126,11 @@ record ArrayOf(PostgresConversion element) implements PostgresConversion {
       }
     }
     return json.toByteArray();
+  }
+
+  private static Pattern token(char delimiter) {
+    return Pattern.compile(
+        "(?s)[{}]|\"(?:[^\"\\\\]++|\\\\.)*+\"|[^{}\"\\x{%x}]++".formatted((int) delimiter));
   }
 
   private static String unquoted(String token) {
@@ -141,6 +156,16 @@ record ArrayOf(PostgresConversion element) implements PostgresConversion {
 
   @Override
   public String asValueType(String value) {
-    return "to_jsonb(%s)".formatted(value);
+    return "to_jsonb(%s)".formatted(neutral(value));
+  }
+
+  @Override
+  public Optional<String> neutralType() {
+    return element.neutralType().map(it -> it + "[]");
+  }
+
+  @Override
+  public boolean mayBeRejected() {
+    return element.mayBeRejected();
   }
 }

@@ -4,6 +4,7 @@ import dev.millrace.json.JsonBuffer;
 import dev.millrace.table.Cell;
 import dev.millrace.table.ColumnType;
 import java.util.List;
+import java.util.OptionalInt;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
@@ -24,26 +25,35 @@ record GeometryOf(String schema, boolean isGeography, int modifier) implements P
   @Override
   public @Nullable String stored(Cell cell) {
     BsonValue value = cell.type() == ColumnType.JSON ? JsonCells.parse(cell) : null;
-    Shape shape = value == null ? null : GeoJson.read(value).orElse(null);
-    if (shape == null || (isGeography && !shape.points().allMatch(GeometryOf::isOnEarth))) {
+    if (value == null) {
+      return null;
+    }
+    Shape shape = GeoJson.read(value).orElse(null);
+    OptionalInt srid = ReferenceSystems.sridOf(value);
+    if (shape == null
+        || srid.isEmpty()
+        || !accepts(srid.getAsInt())
+        || (isGeography && !shape.points().allMatch(GeometryOf::isOnEarth))) {
       return null;
     }
     if (modifier < 0) {
-      return shape.toHex();
+      return shape.toHex(srid.getAsInt());
     }
-    // The bits are those of the TYPMOD_GET macros in liblwgeom.h.
+    // The bits, here and in accepts, are those of the TYPMOD_GET macros in liblwgeom.h.
     int kind = (modifier & 0xFC) >> 2;
-    int srid = (modifier & 0x1FFFFF00) >> 8;
     boolean hasZ = (modifier & 2) != 0;
     boolean hasM = (modifier & 1) != 0;
     Shape fitted =
         shape.kind().multiple().filter(it -> it.code() == kind).map(shape::inside).orElse(shape);
-    return (kind == 0 || kind == fitted.kind().code())
-            && (srid == 0 || srid == Shape.WGS_84)
-            && hasZ == shape.hasZ()
-            && !hasM
-        ? fitted.toHex()
+    return (kind == 0 || kind == fitted.kind().code()) && hasZ == shape.hasZ() && !hasM
+        ? fitted.toHex(srid.getAsInt())
         : null;
+  }
+
+  /** A geography needs a system in degrees, and a number does not show whether it is one. */
+  private boolean accepts(int srid) {
+    int ofColumn = modifier < 0 ? 0 : (modifier & 0x1FFFFF00) >> 8;
+    return ofColumn == 0 ? !isGeography || srid == ReferenceSystems.WGS_84 : srid == ofColumn;
   }
 
   /** PostGIS would move any other point of a geography into this range. */
@@ -61,9 +71,21 @@ record GeometryOf(String schema, boolean isGeography, int modifier) implements P
     return schema + (isGeography ? ".geography" : ".geometry");
   }
 
+  /** {@code ST_AsGeoJSON} could write the {@code crs}, but fails for an SRID that it lacks. */
   @Override
   public String asValueType(String value) {
-    return "CAST(%1$s.st_asgeojson(CAST(%2$s AS %1$s.geometry), 15, 0) AS JSONB)"
-        .formatted(schema, value);
+    return """
+    (CAST(%1$s.st_asgeojson(CAST(%2$s AS %1$s.geometry), 15, 0) AS JSONB)
+      || CASE WHEN %1$s.st_srid(%2$s) IN (0, %3$s) THEN '{}' ELSE jsonb_build_object('crs',
+        jsonb_build_object('type', 'name', 'properties',
+          jsonb_build_object('name', 'EPSG:' || %1$s.st_srid(%2$s)))) END)\
+    """
+        .formatted(schema, value, ReferenceSystems.WGS_84);
+  }
+
+  /** A geography has no edge between opposite points of the earth, for example. */
+  @Override
+  public boolean mayBeRejected() {
+    return true;
   }
 }

@@ -5,8 +5,8 @@ import dev.millrace.table.ColumnType;
 import dev.millrace.writer.columns.internal.types.CellValues;
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.math.MathContext;
 import java.math.RoundingMode;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Conversions to the types for numbers. They accept numbers, and text that is a number. */
@@ -106,6 +106,48 @@ final class Numbers {
     }
   }
 
+  /**
+   * {@code money}. The server reads and prints its text by {@code lc_monetary}, where a point can
+   * separate thousands. So values travel as {@code numeric}.
+   *
+   * @param scale the digits of a fraction in the server's currency
+   */
+  record Money(int scale) implements NumberConversion {
+    @Override
+    public @Nullable String stored(Cell cell) {
+      BigDecimal number = CellValues.number(cell);
+      BigDecimal kept = number == null ? null : rounded(number);
+      return kept != null && kept.unscaledValue().bitLength() < Long.SIZE
+          ? kept.toPlainString()
+          : null;
+    }
+
+    @Override
+    public BigDecimal rounded(BigDecimal number) {
+      return number.setScale(scale, RoundingMode.HALF_UP);
+    }
+
+    @Override
+    public boolean mayRound() {
+      return true;
+    }
+
+    @Override
+    public String castType() {
+      return "money";
+    }
+
+    @Override
+    public Optional<String> neutralType() {
+      return Optional.of("numeric");
+    }
+
+    @Override
+    public String asValueType(String value) {
+      return neutral(value);
+    }
+  }
+
   /** {@code real} or {@code double precision}. */
   record Floating(boolean isDouble) implements NumberConversion {
     @Override
@@ -125,12 +167,10 @@ final class Numbers {
       return isDouble ? Double.parseDouble(number.toString()) : Float.parseFloat(number.toString());
     }
 
-    /** A server with {@code extra_float_digits = 0} prints only these digits. */
     @Override
     public BigDecimal rounded(BigDecimal number) {
       double nearest = nearest(number);
-      return (Double.isFinite(nearest) ? new BigDecimal(nearest) : number)
-          .round(new MathContext(isDouble ? 15 : 6, RoundingMode.HALF_EVEN));
+      return Double.isFinite(nearest) ? BigDecimal.valueOf(nearest) : number;
     }
 
     @Override

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts values to the text that PostgreSQL parses for a type. {@link #comparable} gets that
- * text, or the column's value cast to text.
+ * text, or the column's value {@link #asText}.
  */
 public interface PostgresConversion extends Conversion {
   @Override
@@ -20,6 +20,34 @@ public interface PostgresConversion extends Conversion {
    * constraints.
    */
   String castType();
+
+  /** Returns SQL that turns a result of {@link #stored} into the {@link #castType}. */
+  default String cast(String text) {
+    return "CAST(%s AS %s)".formatted(neutral(text), castType());
+  }
+
+  /**
+   * Returns the type that a value passes on its way from and to text, if the text of the column's
+   * own type depends on the server's locale.
+   */
+  default Optional<String> neutralType() {
+    return Optional.empty();
+  }
+
+  /** Returns SQL for the text of a column's value. */
+  default String asText(String value) {
+    return "CAST(%s AS TEXT)".formatted(neutral(value));
+  }
+
+  /** Returns SQL for the value in its {@link #neutralType}, if it has one. */
+  default String neutral(String value) {
+    return neutralType().map(it -> "CAST(%s AS %s)".formatted(value, it)).orElse(value);
+  }
+
+  /** Whether the type's parser can reject a result of {@link #stored}. */
+  default boolean mayBeRejected() {
+    return false;
+  }
 
   /** Whether the column can keep less than a value has, such as fewer digits. */
   default boolean mayRound() {

@@ -152,7 +152,7 @@ final class Scalars {
    * Any other type, such as {@code inet} or {@code interval}. The server parses the value's text,
    * and prints it in its own notation. So a comparison shows only whether the column has a value.
    */
-  record Unknown(String castType) implements PostgresConversion {
+  record Unknown(String castType, StyledText styled) implements PostgresConversion {
     @Override
     public ColumnType valueType() {
       return ColumnType.TEXT;
@@ -160,7 +160,13 @@ final class Scalars {
 
     @Override
     public @Nullable String stored(Cell cell) {
-      return cell.type().isBytes() ? null : CellValues.text(cell);
+      String text = cell.type().isBytes() ? null : CellValues.text(cell);
+      return text == null || styled.dependsOnServer(text) ? null : text;
+    }
+
+    @Override
+    public boolean mayBeRejected() {
+      return true;
     }
 
     @Override

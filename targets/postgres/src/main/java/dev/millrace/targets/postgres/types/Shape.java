@@ -4,18 +4,16 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /**
- * A geometry whose coordinates are longitudes and latitudes.
+ * A geometry, without its reference system.
  *
  * @param lines a point as a line of one position, a line, or the rings of a polygon
  * @param parts the members of any other kind
  */
 record Shape(Kind kind, List<List<List<Double>>> lines, List<Shape> parts) {
-  /** The reference system of GeoJSON. */
-  static final int WGS_84 = 4326;
-
   private static final int HAS_Z = 0x80000000;
   private static final int HAS_SRID = 0x20000000;
   private static final int LITTLE_ENDIAN = 1;
@@ -66,18 +64,19 @@ record Shape(Kind kind, List<List<List<Double>>> lines, List<Shape> parts) {
   }
 
   /** Returns the EWKB as a little-endian server prints it. */
-  String toHex() {
+  String toHex(int srid) {
     StringBuilder hex = new StringBuilder();
-    append(hex, hasZ() ? HAS_Z : 0, true);
+    append(hex, hasZ() ? HAS_Z : 0, OptionalInt.of(srid));
     return hex.toString().toUpperCase(Locale.ROOT);
   }
 
-  private void append(StringBuilder hex, int flags, boolean isOutermost) {
+  /**
+   * @param srid only the outermost shape has one
+   */
+  private void append(StringBuilder hex, int flags, OptionalInt srid) {
     hex.append(HexFormat.of().toHexDigits((byte) LITTLE_ENDIAN));
-    append(hex, kind.code() | flags | (isOutermost ? HAS_SRID : 0));
-    if (isOutermost) {
-      append(hex, WGS_84);
-    }
+    append(hex, kind.code() | flags | (srid.isPresent() ? HAS_SRID : 0));
+    srid.ifPresent(it -> append(hex, it));
     if (kind != Kind.POINT && kind != Kind.LINE) {
       append(hex, lines.size() + parts.size());
     }
@@ -91,7 +90,7 @@ record Shape(Kind kind, List<List<List<Double>>> lines, List<Shape> parts) {
               hex.append(
                   HexFormat.of().toHexDigits(Long.reverseBytes(Double.doubleToLongBits(it)))));
     }
-    parts.forEach(part -> part.append(hex, flags, false));
+    parts.forEach(part -> part.append(hex, flags, OptionalInt.empty()));
   }
 
   private static void append(StringBuilder hex, int number) {

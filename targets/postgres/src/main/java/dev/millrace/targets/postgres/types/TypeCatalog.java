@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Reads types from PostgreSQL's catalog, and chooses their conversions. */
 public final class TypeCatalog {
@@ -37,9 +38,43 @@ public final class TypeCatalog {
       SELECT DISTINCT ON (g.position) g.name, format_type(g.type, nullif(g.modifier, -1)), g.is_writable,
         c.is_not_null, c.default_sql, t.typnamespace::regnamespace::text, t.typname, t.typcategory,
         c.modifier, c.arrays, quote_ident(t.typname),
-        ARRAY(SELECT enumlabel::text FROM pg_enum WHERE enumtypid = t.oid)
+        ARRAY(SELECT enumlabel::text FROM pg_enum WHERE enumtypid = t.oid),
+        t.typdelim, scale(0::money::numeric), CASE WHEN t.typtype IN ('c', 'r', 'm') THEN t.oid END
       FROM given g JOIN chain c USING (position) JOIN pg_type t ON t.oid = c.type
       ORDER BY g.position, c.step DESC
+      """;
+
+  /** Selects the names of all types that a range or a composite type consists of. */
+  private static final String PARTS =
+      """
+      WITH RECURSIVE part (type) AS (
+        SELECT ?::oid
+        UNION
+        SELECT unnest(ARRAY[t.typbasetype, t.typelem]
+          || ARRAY(SELECT rngsubtype FROM pg_range WHERE t.oid IN (rngtypid, rngmultitypid))
+          || ARRAY(SELECT atttypid FROM pg_attribute WHERE attrelid = t.typrelid AND attnum > 0))
+        FROM part JOIN pg_type t ON t.oid = part.type)
+      SELECT typname FROM pg_type WHERE oid = ANY (ARRAY(SELECT type FROM part))
+      """;
+
+  /**
+   * Selects the transactions that last wrote the catalog's rows for a table's columns, and for the
+   * domains, arrays and enums that these use. Types below 16384 are built in, and never change.
+   * Each batch runs this, so it reads single rows by their indexes.
+   */
+  private static final String REVISION =
+      """
+      WITH RECURSIVE attribute AS (
+        SELECT atttypid, xmin AS writer FROM pg_attribute WHERE attrelid = ?::regclass AND attnum > 0),
+      used (type) AS (
+        SELECT atttypid FROM attribute WHERE atttypid >= 16384
+        UNION
+        SELECT (SELECT greatest(typbasetype, typelem) FROM pg_type WHERE oid = type)
+        FROM used WHERE type >= 16384)
+      SELECT concat(current_setting('lc_monetary'), ARRAY(SELECT writer FROM attribute),
+        ARRAY(SELECT concat((SELECT xmin FROM pg_type WHERE oid = type),
+            ARRAY(SELECT xmin FROM pg_enum WHERE enumtypid = type))
+          FROM used WHERE type >= 16384))
       """;
 
   /** Finds an assignment such as {@code NEW.updated_at := now()} in a trigger's function. */
@@ -83,50 +118,97 @@ public final class TypeCatalog {
   public static Map<String, ColumnDefinition> columns(Connection connection, String table)
       throws SQLException {
     Map<String, ColumnDefinition> columns = new LinkedHashMap<>();
-    Queries.select(
-        connection,
-        DESCRIBE.formatted(COLUMNS),
-        row -> columns.put(row.getString(1), definition(row)),
-        table);
+    describe(connection, COLUMNS, table).forEach(it -> columns.put(it.name(), it));
     return columns;
+  }
+
+  /**
+   * See {@code SqlMetadata.typesRevision}.
+   *
+   * @param table quoted, with its schema
+   */
+  public static String revision(Connection connection, String table) throws SQLException {
+    return Queries.texts(connection, REVISION, table).getFirst();
   }
 
   /**
    * Returns the conversion to a type, whatever its modifier is; empty if the type does not exist.
    */
   static Optional<Conversion> conversion(Connection connection, String type) throws SQLException {
-    List<Conversion> found = new ArrayList<>();
-    Queries.select(
-        connection,
-        DESCRIBE.formatted(ONE_TYPE),
-        row -> found.add(definition(row).conversion()),
-        type);
-    return found.stream().findFirst();
+    return describe(connection, ONE_TYPE, type).stream()
+        .findFirst()
+        .map(ColumnDefinition::conversion);
   }
 
-  private static ColumnDefinition definition(ResultSet row) throws SQLException {
-    BaseType base =
-        new BaseType(
-            row.getString(6),
-            row.getString(7),
-            row.getString(11),
-            row.getString(8),
-            row.getInt(9),
-            Set.of((String[]) row.getArray(12).getArray()));
-    PostgresConversion conversion =
-        row.getInt(10) > 0 ? new ArrayOf(base.conversion()) : base.conversion();
-    Optional<String> defaultSql =
-        Optional.ofNullable(row.getString(5)).filter(it -> !it.startsWith("NULL::"));
-    Optional<String> constant = defaultSql.filter(it -> CONSTANT.matcher(it).matches());
-    return new ColumnDefinition(
-        row.getString(1),
-        row.getString(2),
-        conversion,
-        row.getBoolean(3),
-        row.getBoolean(4) && defaultSql.isEmpty(),
-        constant,
-        defaultSql.isPresent() && constant.isEmpty(),
-        defaultSql.equals(Optional.of("identity")));
+  /**
+   * @param given the query for the columns to describe, which has one parameter
+   */
+  private static List<ColumnDefinition> describe(
+      Connection connection, String given, String parameter) throws SQLException {
+    List<Described> described = new ArrayList<>();
+    Queries.select(
+        connection, DESCRIBE.formatted(given), row -> described.add(Described.of(row)), parameter);
+    List<ColumnDefinition> definitions = new ArrayList<>();
+    for (Described each : described) {
+      String container = each.container();
+      List<String> parts =
+          container == null
+              ? List.of(each.base().name())
+              : Queries.texts(connection, PARTS, container);
+      definitions.add(each.definition(StyledText.of(Set.copyOf(parts))));
+    }
+    return definitions;
+  }
+
+  /**
+   * A row of {@link #DESCRIBE}.
+   *
+   * @param delimiter separates values of the base type in an array
+   * @param container the base type's OID, if it is a range or a composite type
+   */
+  private record Described(
+      String name,
+      String sqlType,
+      boolean isWritable,
+      boolean isNotNull,
+      Optional<String> defaultSql,
+      BaseType base,
+      boolean isArray,
+      char delimiter,
+      @Nullable String container) {
+    static Described of(ResultSet row) throws SQLException {
+      return new Described(
+          row.getString(1),
+          row.getString(2),
+          row.getBoolean(3),
+          row.getBoolean(4),
+          Optional.ofNullable(row.getString(5)).filter(it -> !it.startsWith("NULL::")),
+          new BaseType(
+              row.getString(6),
+              row.getString(7),
+              row.getString(11),
+              row.getString(8),
+              row.getInt(9),
+              Set.of((String[]) row.getArray(12).getArray()),
+              row.getInt(14)),
+          row.getInt(10) > 0,
+          row.getString(13).charAt(0),
+          row.getString(15));
+    }
+
+    ColumnDefinition definition(StyledText styled) {
+      PostgresConversion single = base.conversion(styled);
+      Optional<String> constant = defaultSql.filter(it -> CONSTANT.matcher(it).matches());
+      return new ColumnDefinition(
+          name,
+          sqlType,
+          isArray ? new ArrayOf(single, delimiter) : single,
+          isWritable,
+          isNotNull && defaultSql.isEmpty(),
+          constant,
+          defaultSql.isPresent() && constant.isEmpty(),
+          defaultSql.equals(Optional.of("identity")));
+    }
   }
 
   /**
@@ -134,6 +216,7 @@ public final class TypeCatalog {
    *
    * @param schema quoted if necessary
    * @param category see the column {@code typcategory} of {@code pg_type}
+   * @param currencyScale the digits of a fraction that {@code money} has on this server
    */
   private record BaseType(
       String schema,
@@ -141,8 +224,9 @@ public final class TypeCatalog {
       String quotedName,
       String category,
       int modifier,
-      Set<String> labels) {
-    PostgresConversion conversion() {
+      Set<String> labels,
+      int currencyScale) {
+    PostgresConversion conversion(StyledText styled) {
       String castType = schema + "." + quotedName;
       if (category.equals("E")) {
         return new Scalars.Label(castType, labels);
@@ -154,6 +238,7 @@ public final class TypeCatalog {
         case "int4" -> new Numbers.Whole(Integer.SIZE, false);
         case "int8" -> new Numbers.Whole(Long.SIZE, false);
         case "numeric" -> Numbers.Decimal.of(modifier);
+        case "money" -> new Numbers.Money(currencyScale);
         case "float4" -> new Numbers.Floating(false);
         case "float8" -> new Numbers.Floating(true);
         case "text", "varchar", "citext" -> new Scalars.Text(castType, length, false);
@@ -169,7 +254,7 @@ public final class TypeCatalog {
         case "halfvec" -> new VectorOf(castType, modifier, true);
         case "geometry" -> new GeometryOf(schema, false, modifier);
         case "geography" -> new GeometryOf(schema, true, modifier);
-        default -> new Scalars.Unknown(castType);
+        default -> new Scalars.Unknown(castType, styled);
       };
     }
   }
@@ -204,7 +289,7 @@ public final class TypeCatalog {
           case Numbers.Whole whole -> new Numbers.Whole(whole.bits(), true);
           // PostGIS parses WKT, GeoJSON as text, and WKB by itself.
           case GeometryOf it when column.type() == ColumnType.TEXT ->
-              new Scalars.Unknown(it.castType());
+              new Scalars.Unknown(it.castType(), StyledText.NONE);
           case GeometryOf it when column.type() == ColumnType.BINARY ->
               new WellKnownBinary(it.castType());
           default -> conversion;

@@ -32,4 +32,9 @@ record WellKnownBinary(String castType) implements PostgresConversion {
   public boolean isComparable() {
     return false;
   }
+
+  @Override
+  public boolean mayBeRejected() {
+    return true;
+  }
 }
