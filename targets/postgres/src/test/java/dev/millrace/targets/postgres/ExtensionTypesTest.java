@@ -26,6 +26,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 @GuardsData
 class ExtensionTypesTest extends ConversionFixture {
   private static final String RING = "[[0, 0], [1, 0], [1, 1], [0, 0]]";
+  private static final String SWISS = "crs: {type: 'name', properties: {name: 'EPSG:2056'}}";
+  private static final String POINT_IN =
+      "{type: 'Point', coordinates: [1, 2], crs: {type: 'name', properties: {name: ";
   private final PostgresSchema place = PostgresSchema.onVersion18();
 
   @Override
@@ -66,6 +69,20 @@ class ExtensionTypesTest extends ConversionFixture {
             + RING
             + "]} | SRID=4326;MULTIPOLYGON(((0 0,1 0,1 1,0 0)))",
         "geometry | {type: 'GeometryCollection', geometries: [{type: 'LineString', coordinates: [[0, 0], [1, 1]]}]} | SRID=4326;GEOMETRYCOLLECTION(LINESTRING(0 0,1 1))",
+        "geometry | {type: 'Point', coordinates: [1, 2], " + SWISS + "} | SRID=2056;POINT(1 2)",
+        "geometry(MultiPoint, 2056) | {type: 'Point', coordinates: [1, 2], "
+            + SWISS
+            + "} | SRID=2056;MULTIPOINT(1 2)",
+        "geometry(Point, 4326) | {type: 'Point', coordinates: [1, 2], " + SWISS + "} | misfit",
+        "geography | {type: 'Point', coordinates: [1, 2], " + SWISS + "} | misfit",
+        "geometry | {type: 'GeometryCollection', geometries: [{type: 'Point', coordinates: [1, 2], "
+            + SWISS
+            + "}]} | misfit",
+        "geometry | " + POINT_IN + "'urn:ogc:def:crs:EPSG::7'}}} | SRID=7;POINT(1 2)",
+        "geography(Point, 4269) | " + POINT_IN + "'EPSG:4269'}}} | SRID=4269;POINT(1 2)",
+        "geography | " + POINT_IN + "'urn:ogc:def:crs:OGC:1.3:CRS84'}}} | SRID=4326;POINT(1 2)",
+        "geometry | " + POINT_IN + "'ESRI:102100'}}} | misfit",
+        "geometry | {type: 'Point', coordinates: [1, 2], crs: null} | SRID=4326;POINT(1 2)",
         "geometry | {type: 'Point', coordinates: []} | misfit",
         "geometry | {coordinates: []} | misfit",
         "geometry | {type: 'Polygon', coordinates: [[[0, 0], [1, 0], [1, 1], [0, 1]]]} | misfit",
@@ -102,6 +119,31 @@ class ExtensionTypesTest extends ConversionFixture {
     assertThat(lines("SELECT st_astext(at) FROM orders"))
         .containsExactly("POINT(1 2)", "POINT(1 2)");
     assertAllSame(options, order.formatted(1), order.formatted(2));
+  }
+
+  @Test
+  void convertsAnArrayOfPlaces() {
+    assertConverts(
+        "geography(Point, 4326)[]", "[[7, 46], null, [8, 47]]", "st_astext(v[3])", "POINT(8 47)");
+  }
+
+  @Test
+  void aHistoryKeepsTheReferenceSystem() {
+    assertConverts("geometry", POINT_IN + "'EPSG:2056'}}}", "st_srid(v)", "2056");
+
+    assertThat(lines("SELECT st_srid(st_geomfromgeojson(v)) FROM orders_history"))
+        .containsExactly("2056");
+  }
+
+  @Test
+  void anEdgeBetweenThePolesCostsOnlyItsDocument() {
+    declare("v geography");
+    open(settings("{}"));
+
+    deliver(order("{_id: 1, v: {type: 'LineString', coordinates: [[0, -90], [0, 90], [1, 1]]}}"));
+
+    assertThat(lines("SELECT id FROM millrace_dead_letters")).containsExactly("1");
+    assertThat(sink.parts().suspended()).isEmpty();
   }
 
   @Test

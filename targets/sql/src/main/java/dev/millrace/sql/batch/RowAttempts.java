@@ -208,8 +208,28 @@ final class RowAttempts {
       }
       rollBack(rows, e);
       undoCounts.run();
-      return Optional.of(e);
+      return Optional.of(explained(e, rows));
     }
+  }
+
+  /**
+   * A type can reject a value with an error that looks like a problem of the table or the server.
+   */
+  private SQLException explained(SQLException error, List<RowChange> rows) throws SQLException {
+    TableError kind = dialect.errors().classify(error);
+    if (kind != TableError.TABLE && kind != TableError.UNKNOWN) {
+      return error;
+    }
+    for (List<RowChange> some : RowChange.byCollection(rows).values()) {
+      Optional<SQLException> rejection =
+          tables
+              .table(some.getFirst().collection())
+              .rejectedValue(some.stream().map(RowChange::row).toList());
+      if (rejection.isPresent()) {
+        return rejection.get();
+      }
+    }
+    return error;
   }
 
   private void rollBack(List<RowChange> rows, SQLException cause) throws SQLException {

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -126,6 +127,12 @@ final class ColumnFill implements FillSource.Updates {
   public void send() throws SQLException {
     String assignments = columns.stream().map(this::assignment).collect(Collectors.joining(", "));
     for (Map.Entry<String, List<@Nullable Object[]>> each : updates.entrySet()) {
+      // Ask first, because the update's error would not show that one of its values is the cause.
+      Optional<SQLException> rejection =
+          dialect.constraints().rejectedValue(connection, columns, each.getValue());
+      if (rejection.isPresent()) {
+        throw rejection.get();
+      }
       dialect.ddl().widenForValues(connection, owner.table(), columns, each.getValue());
       String sql =
           "UPDATE %s SET %s WHERE %s"

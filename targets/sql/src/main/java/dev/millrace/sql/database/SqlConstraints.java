@@ -3,6 +3,7 @@ package dev.millrace.sql.database;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
 import dev.millrace.sql.database.StatementQueue.Task;
+import dev.millrace.writer.columns.FieldColumn;
 import dev.millrace.writer.columns.TableShape;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Works with the constraints and policies that users add to tables. The defaults suit a local
@@ -74,6 +76,18 @@ public interface SqlConstraints {
   /** Whether a change of other rows may cure this error, which is not a duplicate key. */
   default boolean dependsOnOtherRows(SQLException e) {
     return false;
+  }
+
+  /**
+   * Tries whether the types of these columns reject any of the values, without writing them.
+   *
+   * @param rows each begins with the stored values of the columns, in their order
+   * @return an error of the kind {@link TableError#DOCUMENT}, which quotes no value
+   */
+  default Optional<SQLException> rejectedValue(
+      Connection connection, List<FieldColumn> columns, List<@Nullable Object[]> rows)
+      throws SQLException {
+    return Optional.empty();
   }
 
   /** Runs the writes so that foreign keys are checked after the last one. */

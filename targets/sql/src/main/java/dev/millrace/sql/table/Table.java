@@ -10,9 +10,11 @@ import dev.millrace.sql.database.StatementQueue;
 import dev.millrace.sql.database.StatementQueue.Task;
 import dev.millrace.sql.state.UnchangedRows;
 import dev.millrace.table.Row;
+import dev.millrace.table.RowFields;
 import dev.millrace.table.RowVersion;
 import dev.millrace.table.internal.rules.ChangeClock;
 import dev.millrace.writer.columns.FieldColumn;
+import dev.millrace.writer.columns.FieldValues;
 import dev.millrace.writer.columns.TableColumns;
 import dev.millrace.writer.columns.TableShape;
 import java.sql.Connection;
@@ -22,6 +24,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes and removes the rows of one collection's table, and updates its related tables.
@@ -179,6 +183,40 @@ public final class Table implements AutoCloseable {
     for (RelatedRows each : related) {
       each.written(rows);
     }
+  }
+
+  /**
+   * Returns an error if the type of a column rejects a value of these rows, here or in a child
+   * table. Writes nothing.
+   */
+  public Optional<SQLException> rejectedValue(Collection<Row> rows) throws SQLException {
+    List<TableColumns> tables = new ArrayList<>();
+    typed.ifPresent(it -> tables.add(it.columns()));
+    related.forEach(it -> tables.addAll(it.columns()));
+    for (TableColumns table : tables) {
+      List<FieldColumn> columns =
+          table.present().stream().filter(it -> it.userType() != null).toList();
+      FieldValues values = new FieldValues(dialect.columnValues(), columns);
+      List<@Nullable Object[]> stored = new ArrayList<>();
+      rows.stream()
+          .flatMap(Table::fields)
+          .flatMap(table::rowsOf)
+          .forEach(cells -> stored.add(values.of(cells).stored()));
+      Optional<SQLException> error =
+          dialect.constraints().rejectedValue(connection, columns, stored);
+      if (error.isPresent()) {
+        return error;
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static Stream<RowFields> fields(Row row) {
+    return switch (row) {
+      case Row.Put put -> Stream.of(put.fields());
+      case Row.Marked marked -> Stream.of(marked.fields());
+      case Row.Gone _, Row.Misfit _ -> Stream.empty();
+    };
   }
 
   /** Lets related tables know that all rows may have been replaced. */

@@ -43,6 +43,9 @@ public final class PostgresFailures {
    */
   public static final String SKIPPED_WRITE = "44MR1";
 
+  /** Millrace's own SQLSTATE for a value that its type rejects, in the class of invalid values. */
+  private static final String REJECTED_VALUE = "22MR1";
+
   /**
    * The states for untranslatable or invalid characters. Their messages quote the names of
    * encodings, not values, so they need no redaction.
@@ -132,14 +135,30 @@ public final class PostgresFailures {
       return String.valueOf(e.getMessage());
     }
     return switch (state.substring(0, 2)) {
-      case "22" ->
-          TRANSLATION.contains(state) ? message : QUOTED.matcher(message).replaceAll("\"…\"");
+      case "22" -> TRANSLATION.contains(state) ? message : withoutQuoted(message);
       case "23", "44", "54", "P0", "XX" -> message;
       default ->
           Stream.of(message, serverMessage.getDetail(), serverMessage.getHint())
               .filter(Objects::nonNull)
               .collect(Collectors.joining(". "));
     };
+  }
+
+  /**
+   * Returns the error for a value that its type has rejected, whatever SQLSTATE the type has
+   * chosen. It has neither the original as its cause nor its hint, because these quote the value.
+   */
+  public static SQLException rejectedValue(String column, SQLException original) {
+    ServerErrorMessage serverMessage = serverMessage(original);
+    String message = serverMessage == null ? null : serverMessage.getMessage();
+    return new SQLException(
+        "the type of column %s rejects the value: %s"
+            .formatted(column, withoutQuoted(Objects.requireNonNullElse(message, "no reason"))),
+        REJECTED_VALUE);
+  }
+
+  private static String withoutQuoted(String message) {
+    return QUOTED.matcher(message).replaceAll("\"…\"");
   }
 
   /**

@@ -12,6 +12,7 @@ import dev.millrace.sql.database.StatementQueue.Task;
 import dev.millrace.targets.postgres.connection.PostgresFailures;
 import dev.millrace.targets.postgres.rows.ArrayParameters;
 import dev.millrace.targets.postgres.rows.Identifiers;
+import dev.millrace.targets.postgres.rows.ValueProbe;
 import dev.millrace.targets.postgres.transaction.DryRun;
 import dev.millrace.targets.postgres.transaction.PipelinedStatements;
 import dev.millrace.writer.columns.FieldColumn;
@@ -24,6 +25,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -157,6 +159,13 @@ record PostgresConstraints(PostgresDialect dialect) implements SqlConstraints {
               || Objects.requireNonNullElse(serverMessage.getConstraint(), "").isEmpty();
       default -> state.startsWith("23") || state.startsWith("P0");
     };
+  }
+
+  @Override
+  public Optional<SQLException> rejectedValue(
+      Connection connection, List<FieldColumn> columns, List<@Nullable Object[]> rows)
+      throws SQLException {
+    return new ValueProbe(connection).rejection(columns, rows);
   }
 
   /**
