@@ -15,6 +15,7 @@ import dev.millrace.table.TableOptions;
 import dev.millrace.table.internal.FlattenedObject;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
@@ -171,7 +172,9 @@ public final class DocumentCells {
         case TIMESTAMP -> {
           // A finer time than BSON's was text, and its column keeps the microseconds.
           Instant time = Instant.parse(text);
-          yield time.getNano() % 1_000_000 == 0 ? new BsonDateTime(time.toEpochMilli()) : null;
+          yield time.equals(time.truncatedTo(ChronoUnit.MILLIS))
+              ? new BsonDateTime(time.toEpochMilli())
+              : null;
         }
         case UUID -> new BsonBinary(UUID.fromString(text));
         case BINARY -> new BsonBinary(Base64.getDecoder().decode(text));
