@@ -33,7 +33,7 @@ public final class ColumnAdvice {
     return switch (field.cause()) {
       case OTHER_TYPE ->
           Phrase.of(
-              "If the field has a new type, stop the pipeline and run `{} {name}`. It changes the column only if all documents agree on the type. For mixed types, try =text or =json after the field's name",
+              "If the field has a new type, run `{} {name}`. It changes the column only if all documents agree on the type. For mixed types, try =text or =json after the field's name",
               RETYPE,
               argument(namespace, field.path()));
       case UNKNOWN_TYPE -> Phrase.of("`millrace verify` shows whether another type would help");

@@ -5,7 +5,9 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * What the source knows about the fields of its collections, for targets that give them columns.
@@ -36,6 +38,19 @@ public interface DeclaredTypes extends AutoCloseable {
    */
   default Set<String> withFractions(Namespace namespace, Set<String> paths) {
     return Set.of();
+  }
+
+  /**
+   * Finds the types of a field's values in all documents, apart from null. The search can read the
+   * whole collection, so it runs in the background. The result is empty if the source cannot tell,
+   * and never an exception.
+   *
+   * @param array for a field of a child table, the array's path; otherwise empty
+   * @param field its path in the document, or in each element of the array
+   */
+  default CompletableFuture<Optional<Set<ColumnType>>> typesOf(
+      Namespace namespace, String array, String field) {
+    return CompletableFuture.completedFuture(Optional.empty());
   }
 
   /** The paths of the fields with a 2dsphere index; empty if none are known. Never throws. */

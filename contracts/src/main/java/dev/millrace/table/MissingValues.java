@@ -11,6 +11,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -147,6 +148,21 @@ public final class MissingValues {
     counts.remove(namespace);
     rowCount -= rows.getOrDefault(namespace, Map.of()).size();
     rows.remove(namespace);
+  }
+
+  /** Call it when a field's column has got another type. */
+  public synchronized void forget(Namespace namespace, String path) {
+    Predicate<MissingField> isOfField = it -> it.path().equals(shown(path));
+    NavigableMap<MissingField, Long> its = counts.get(namespace);
+    if (its == null) {
+      return;
+    }
+    fields -= its.size();
+    its.keySet().removeIf(isOfField);
+    fields += its.size();
+    counts.remove(namespace, Map.of());
+    rows.getOrDefault(namespace, new HashMap<>())
+        .replaceAll((row, lacking) -> lacking.stream().filter(isOfField.negate()).toList());
   }
 
   /** Returns a sorted copy, without the collections that lack nothing. */

@@ -7,6 +7,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.model.Term;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -63,6 +64,11 @@ public interface TableUpgrade extends AutoCloseable {
   /** Returns a statement of a {@link Part} as the user can run it. */
   default String printed(String statement) {
     return PrintedSql.withPlaceholders(statement);
+  }
+
+  /** Empty if the target changes no type, or fills changed columns in another way. */
+  default Optional<TypeChanges> typeChanges() {
+    return Optional.empty();
   }
 
   /** Whether the upgrade may clear values in columns, which only a new snapshot restores. */

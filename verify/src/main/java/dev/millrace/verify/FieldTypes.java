@@ -7,14 +7,12 @@ import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Entry;
 import dev.millrace.source.CopySource.Listing;
 import dev.millrace.source.CopySource.Outcome;
+import dev.millrace.table.Cell;
 import dev.millrace.table.CellReader;
 import dev.millrace.table.ColumnRules;
-import dev.millrace.table.ColumnType;
 import dev.millrace.table.FieldRules;
 import dev.millrace.table.Item;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -22,8 +20,8 @@ import org.bson.BsonValue;
 import org.bson.RawBsonDocument;
 
 /**
- * Counts the types of a field's values in all documents of a collection, as the pipeline delivers
- * them: a number that is hashed counts as text.
+ * Reads a field's values, with their types, from all documents of a collection, as the pipeline
+ * delivers them: a number that is hashed is text.
  */
 public final class FieldTypes {
   private final CopySource source;
@@ -42,14 +40,13 @@ public final class FieldTypes {
   }
 
   /**
-   * Reads the whole collection. Null has no type.
+   * Reads the whole collection, and passes on each value except null.
    *
    * @param field its path, as in {@link FieldRules}
    */
-  public Map<ColumnType, Long> count(Namespace namespace, String field) {
-    Map<ColumnType, Long> counts = new EnumMap<>(ColumnType.class);
+  public void read(Namespace namespace, String field, Consumer<Cell> values) {
     if (!(listing.collections().get(namespace) instanceof Entry.Copyable collection)) {
-      return counts;
+      return;
     }
     List<String> steps = FieldRules.steps(field);
     SourcePages pages = new SourcePages(source, namespace, collection.uuid(), listing.time());
@@ -57,7 +54,7 @@ public final class FieldTypes {
       switch (pages.next()) {
         case Outcome.Rows page ->
             page.rows()
-                .forEach(row -> visit(parsed(row.document()), steps, value -> add(value, counts)));
+                .forEach(row -> visit(parsed(row.document()), steps, value -> add(value, values)));
         case Outcome.Gone gone ->
             throw Failure.fatal(
                 "MR-VERIFY-REFUSED",
@@ -67,7 +64,6 @@ public final class FieldTypes {
         case Outcome.NotAtThatTime behind -> throw Lookup.sourceIsBehind();
       }
     }
-    return counts;
   }
 
   private static BsonDocument parsed(RawValue document) {
@@ -90,11 +86,8 @@ public final class FieldTypes {
     }
   }
 
-  private void add(BsonValue value, Map<ColumnType, Long> counts) {
+  private void add(BsonValue value, Consumer<Cell> values) {
     RawValue alone = RawValue.of(new BsonDocument(Item.VALUE, value));
-    cells
-        .read(Namespace.NONE, alone.bytes(), alone.offset())
-        .cells()
-        .forEach(cell -> counts.merge(cell.type(), 1L, Long::sum));
+    cells.read(Namespace.NONE, alone.bytes(), alone.offset()).cells().forEach(values);
   }
 }

@@ -124,6 +124,16 @@ public final class TableCodes implements CodeSection {
             "`millrace tables upgrade` must change a table that another session uses. It gives up after a few attempts.",
             "End that session's transaction."),
         new Code(
+            "MR-UPGRADE-BLOCKED",
+            Reaction.REFUSES,
+            "`millrace tables upgrade` cannot change a column's type, because views or other objects depend on it. The command lists them, also with `--dry-run`.",
+            "Drop these objects, run the command again, and create them again."),
+        new Code(
+            "MR-UPGRADE-INCOMPLETE",
+            Reaction.CONTINUES,
+            "`millrace tables upgrade --retype` has left its work to the running pipeline, and that has stopped.",
+            "Start the pipeline, or run the command again."),
+        new Code(
             "MR-ROWS-HIDDEN",
             Reaction.CONTINUES,
             "Row-level security hides some rows from Millrace, so no snapshot removes them.",

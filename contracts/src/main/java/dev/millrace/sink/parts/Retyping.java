@@ -12,8 +12,8 @@ public interface Retyping {
 
   /**
    * Makes the sink read the requests of {@code tables upgrade}, and check without the usual pauses
-   * whether fields have new types. {@link Postponing#postponedChanges} is not empty from this call
-   * until that work is done.
+   * whether fields have new types. If a column needs such a check, {@link
+   * Postponing#postponedChanges} is not empty from this call until that work is done.
    */
   void reviewTypes();
 }

@@ -6,20 +6,16 @@ import dev.millrace.config.PipelineConfig;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.CopySource;
-import dev.millrace.table.ColumnAdvice;
 import dev.millrace.table.ColumnType;
 import dev.millrace.verify.FieldTypes;
 import dev.millrace.wiring.Wiring;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /** Turns the arguments of {@code --retype} into types that hold every value of their fields. */
 final class Retyping {
@@ -27,7 +23,11 @@ final class Retyping {
 
   /** Reads the named collections, and returns the types by collection and field path. */
   static Map<Namespace, Map<String, ColumnType>> resolve(
-      List<String> arguments, Wiring wiring, PipelineConfig pipeline, PrintStream err) {
+      List<String> arguments,
+      Wiring wiring,
+      PipelineConfig pipeline,
+      boolean mayLackValues,
+      PrintStream err) {
     Map<Namespace, Map<String, ColumnType>> types = new TreeMap<>();
     if (arguments.isEmpty()) {
       return types;
@@ -42,8 +42,9 @@ final class Retyping {
             sign < 0 ? Optional.empty() : ColumnType.named(argument.substring(sign + 1));
         String name = given.isPresent() ? argument.substring(0, sign) : argument;
         err.println("Reading all values of " + name);
-        Field field = find(name, documents);
-        ColumnType type = given.map(field::checked).orElseGet(field::onlyType);
+        FieldCensus field = find(name, documents, pipeline.target().parts().columns().isPresent());
+        given.filter(any -> !mayLackValues).ifPresent(field::requireFit);
+        ColumnType type = given.orElseGet(field::onlyType);
         err.println("%s; its column needs type %s".formatted(field.described(), type.word()));
         if (type == ColumnType.TEXT && !field.hasOnlyText()) {
           err.println(
@@ -67,10 +68,10 @@ final class Retyping {
     }
   }
 
-  private static Field find(String name, FieldTypes documents) {
-    List<Field> found = matching(name, Namespace::toString, documents);
+  private static FieldCensus find(String name, FieldTypes documents, boolean readsText) {
+    List<FieldCensus> found = matching(name, Namespace::toString, documents, readsText);
     if (found.isEmpty()) {
-      found = matching(name, Namespace::collection, documents);
+      found = matching(name, Namespace::collection, documents, readsText);
     }
     if (found.isEmpty()) {
       throw CommandFailure.usage(
@@ -80,7 +81,7 @@ final class Retyping {
     if (found.size() > 1) {
       throw CommandFailure.usage(
           "--retype %s matches several collections %s: begin with the database, or set `types` in `sink.collections`"
-              .formatted(name, found.stream().map(Field::namespace).toList()));
+              .formatted(name, found.stream().map(FieldCensus::namespace).toList()));
     }
     return found.getFirst();
   }
@@ -89,64 +90,19 @@ final class Retyping {
    * Returns the fields that {@code COLLECTION.FIELD} can mean. Collection names can contain dots,
    * so this tries each matching collection and keeps the fields that have values.
    */
-  private static List<Field> matching(
-      String name, Function<Namespace, String> spelling, FieldTypes documents) {
-    List<Field> found = new ArrayList<>();
+  private static List<FieldCensus> matching(
+      String name, Function<Namespace, String> spelling, FieldTypes documents, boolean readsText) {
+    List<FieldCensus> found = new ArrayList<>();
     for (Namespace namespace : documents.collections()) {
       String prefix = spelling.apply(namespace) + ".";
       if (name.startsWith(prefix)) {
         String path = name.substring(prefix.length());
-        found.add(new Field(namespace, path, documents.count(namespace, path)));
+        FieldCensus census = new FieldCensus(namespace, path, readsText);
+        documents.read(namespace, path, census::add);
+        found.add(census);
       }
     }
-    found.removeIf(it -> it.values().isEmpty());
+    found.removeIf(FieldCensus::isEmpty);
     return found;
-  }
-
-  /** A field, with the number of its values of each type. */
-  private record Field(Namespace namespace, String path, Map<ColumnType, Long> values) {
-    boolean hasOnlyText() {
-      return Set.of(ColumnType.TEXT, ColumnType.OBJECT_ID).containsAll(values.keySet());
-    }
-
-    ColumnType onlyType() {
-      if (values.size() > 1 && hasOnlyText()) {
-        return ColumnType.TEXT;
-      }
-      if (values.size() > 1) {
-        throw refusal("its documents do not agree on a type");
-      }
-      return values.keySet().iterator().next();
-    }
-
-    ColumnType checked(ColumnType type) {
-      if (!fits(type)) {
-        throw refusal("a column of type %s would lack values".formatted(type.word()));
-      }
-      return type;
-    }
-
-    private boolean fits(ColumnType type) {
-      return values.keySet().stream().allMatch(type::accepts);
-    }
-
-    private CommandFailure refusal(String reason) {
-      String wide = (fits(ColumnType.TEXT) ? ColumnType.TEXT : ColumnType.JSON).word();
-      return CommandFailure.usage(
-          "%s. Nothing has changed, because %s. Correct the documents, and run the command again. Or store all values as %s, which queries cannot sum: `%s`"
-              .formatted(
-                  described(),
-                  reason,
-                  wide,
-                  ColumnAdvice.command(namespace + "." + path + "=" + wide)));
-    }
-
-    String described() {
-      return values.entrySet().stream()
-          .map(it -> String.format(Locale.ROOT, "%s (%,d)", it.getKey().word(), it.getValue()))
-          .collect(
-              Collectors.joining(
-                  ", ", "field %s of %s has values of type ".formatted(path, namespace), ""));
-    }
   }
 }

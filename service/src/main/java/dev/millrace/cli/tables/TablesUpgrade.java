@@ -19,11 +19,13 @@ import dev.millrace.progress.Wording;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableUpgrade.Part;
+import dev.millrace.table.TypeChanges;
 import dev.millrace.wiring.Wiring;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
@@ -33,8 +35,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "upgrade",
     description = {
-      "Changes the tables of a stopped pipeline to the names and columns that its configuration asks for.",
-      "Tables that have only `id` and `document` get a column for each field, from the documents in the tables. Columns with another type than in `types` change it; the next start then takes a new snapshot of the collection. If the setting `document` has changed, it converts that column. With `native`, it converts tables that are not native yet. After an interruption, run the command again."
+      "Changes the tables of a stopped pipeline to the names and columns that its configuration asks for. In PostgreSQL and SQLite, --retype also works while the pipeline runs.",
+      "Tables that have only `id` and `document` get a column for each field, from the documents in the tables. Columns with another type than in `types` change it, and keep their values. If the setting `document` has changed, it converts that column. With `native`, it converts tables that are not native yet. After an interruption, run the command again."
     },
     exitCodeList = {
       ExitCode.HELP_OK,
@@ -57,7 +59,7 @@ final class TablesUpgrade implements Callable<Integer> {
   @Option(
       names = "--dry-run",
       description =
-          "Show the statements, the time and the disk space that it takes; change nothing.")
+          "Show the statements, the time, the disk space, and what is in the way; change nothing.")
   private boolean dryRun;
 
   @Option(
@@ -77,7 +79,7 @@ final class TablesUpgrade implements Callable<Integer> {
   @Option(
       names = "--overwrite",
       description =
-          "Continue although kept, soft-deleted or rejected rows can LOSE their values in the changed columns. Default: Millrace asks in a terminal, and otherwise refuses.")
+          "Continue although the changed columns LOSE values: those that a new type cannot hold, or those of rows that no snapshot writes. Default: Millrace asks in a terminal, and otherwise refuses.")
   private boolean overwrite;
 
   TablesUpgrade(Console console) {
@@ -92,46 +94,114 @@ final class TablesUpgrade implements Callable<Integer> {
     PipelineConfig pipeline = ConfigFileOptions.one(config, pipelineOption.pipeline());
     Wiring wiring = new Wiring(config);
     Map<Namespace, Map<String, ColumnType>> types =
-        Retyping.resolve(retyped, wiring, pipeline, console.err());
+        Retyping.resolve(retyped, wiring, pipeline, overwrite, console.err());
     Supplier<TableUpgrade> upgrades = () -> open(wiring, pipeline, types);
-    if (dryRun) {
-      try (TableUpgrade upgrade = upgrades.get()) {
-        show(UpgradePlan.of(upgrade, pipeline.keptRows()), pipeline);
-      }
-      return ExitCode.OK;
-    }
     try (TableUpgrade upgrade = upgrades.get();
         StoppedPipeline stopped = StoppedPipeline.open(wiring, pipeline)) {
+      upgrade.typeChanges().filter(any -> overwrite).ifPresent(TypeChanges::acceptLosses);
+      RunningRetypes running = new RunningRetypes(wiring, pipeline, stopped.store());
+      Optional<TypeChanges> beside =
+          upgrade
+              .typeChanges()
+              .filter(it ->
+                  !types.isEmpty()
+                      && joined.isEmpty()
+                      && running.instance().isPresent()
+                      && it.leaveToPipeline());
       UpgradePlan plan = UpgradePlan.of(upgrade, pipeline.keptRows());
-      if (plan.parts().isEmpty()) {
-        recordSettings(stopped, wiring, pipeline);
+      if (dryRun) {
         show(plan, pipeline);
+        review(upgrade);
         return ExitCode.OK;
       }
-      stopped.requireStopped();
-      show(plan, pipeline);
-      if (confirm(plan)) {
-        stopped.requireUnchanged();
-        requireSame(plan, upgrades, pipeline);
+      boolean hasChanged = !plan.parts().isEmpty();
+      if (beside.isPresent()) {
+        retypeBeside(running, upgrade, plan, pipeline);
+      } else if (hasChanged) {
+        upgradeStopped(
+            stopped, upgrade, plan, () -> requireSame(plan, upgrades, pipeline), pipeline);
+      } else {
+        upgrade.typeChanges().ifPresent(TypeChanges::keepChosenTypes);
+        recordSettings(stopped, wiring, pipeline);
+        show(plan, pipeline);
       }
-      stopped.change(begun -> {
-        for (Part part : plan.parts()) {
-          upgrade(upgrade, begun.term(), part);
-        }
-        upgrade.complete(begun.term());
-        stopped.recordTargetSettings(begun);
-      });
+      if (hasChanged && !types.isEmpty()) {
+        wiring.upgrade(pipeline, Map.of()).ifPresent(this::warnOfOtherTypes);
+      }
+      if (hasChanged) {
+        console.out().println(beside.isPresent() ? "Complete." : nextStep());
+      }
     }
-    if (!types.isEmpty()) {
-      wiring.upgrade(pipeline, Map.of()).ifPresent(this::warnOfOtherTypes);
+    return ExitCode.OK;
+  }
+
+  private String nextStep() {
+    return options.hasAddresses()
+        ? "Complete. To bring the rows up to date, run `millrace copy`."
+        : "Complete. Start the pipeline again: after a stop on request, run `millrace start`.";
+  }
+
+  /**
+   * @param requireSame fails if the plan has changed during a question
+   */
+  private void upgradeStopped(
+      StoppedPipeline stopped,
+      TableUpgrade upgrade,
+      UpgradePlan plan,
+      Runnable requireSame,
+      PipelineConfig pipeline) {
+    stopped.requireStopped();
+    show(plan, pipeline);
+    if (confirm(plan, upgrade)) {
+      stopped.requireUnchanged();
+      requireSame.run();
+    }
+    stopped.change(begun -> {
+      upgrade.typeChanges().ifPresent(TypeChanges::keepChosenTypes);
+      for (Part part : plan.parts()) {
+        upgrade(upgrade, begun.term(), part);
+      }
+      upgrade.complete(begun.term());
+      stopped.recordTargetSettings(begun);
+    });
+  }
+
+  private void retypeBeside(
+      RunningRetypes running, TableUpgrade upgrade, UpgradePlan plan, PipelineConfig pipeline) {
+    TypeChanges changes = upgrade.typeChanges().orElseThrow();
+    show(plan, pipeline);
+    var _ = confirm(plan, upgrade);
+    changes.keepChosenTypes();
+    if (plan.parts().isEmpty()) {
+      running.wake();
+      return;
     }
     console
-        .out()
+        .err()
         .println(
-            options.hasAddresses()
-                ? "Complete. To bring the rows up to date, run `millrace copy`."
-                : "Complete. Start the pipeline again: after a stop on request, run `millrace start`.");
-    return ExitCode.OK;
+            "The running pipeline changes the type, also if you interrupt this command. `millrace status` shows what it waits for.");
+    running.await(changes);
+    console
+        .out()
+        .println("Incremental models need a full load, because `changed_at` has not changed.");
+  }
+
+  /** Fails if something is in the way of a new type. Returns whether columns would lose values. */
+  private boolean review(TableUpgrade upgrade) {
+    List<String> lost = upgrade.typeChanges().map(TypeChanges::lostValues).orElse(List.of());
+    lost.forEach(it ->
+        console
+            .err()
+            .println("The new type makes values NULL: %s. `document` keeps them.".formatted(it)));
+    List<String> obstacles = upgrade.typeChanges().map(TypeChanges::obstacles).orElse(List.of());
+    if (!obstacles.isEmpty()) {
+      obstacles.forEach(it -> console.err().println("In the way of " + it));
+      throw new CommandFailure(
+          ExitCode.FAILED,
+          "MR-UPGRADE-BLOCKED",
+          "nothing has changed, because the objects above depend on the old types. Drop them, run this command again, and then create them again");
+    }
+    return !lost.isEmpty();
   }
 
   private TableUpgrade open(
@@ -195,12 +265,14 @@ final class TablesUpgrade implements Callable<Integer> {
   }
 
   /** Returns whether the plan needs the user's consent, and fails if the user does not give it. */
-  private boolean confirm(UpgradePlan plan) {
-    if (!plan.losingRows().isEmpty() && !overwrite) {
+  private boolean confirm(UpgradePlan plan, TableUpgrade upgrade) {
+    boolean losesValues = review(upgrade);
+    if ((losesValues || !plan.losingRows().isEmpty()) && !overwrite) {
       if (!console.confirmation().isGiven()) {
         throw CommandFailure.usage(
             "nothing has changed, because the loss of these values was not confirmed: add --overwrite to confirm it");
       }
+      upgrade.typeChanges().ifPresent(TypeChanges::acceptLosses);
       return true;
     }
     if (!plan.documentReaders().isEmpty() && console.confirmation().isRefused()) {
@@ -236,7 +308,7 @@ final class TablesUpgrade implements Callable<Integer> {
     console
         .err()
         .println(
-            "Table %s keeps its types and values, because the pipeline does not replicate its collection, so no snapshot would fill new columns. To change it, include the collection, start the pipeline once, and run this command again."
+            "Table %s keeps its types and values, because the pipeline does not replicate its collection. To change it, include the collection, start the pipeline once, and run this command again."
                 .formatted(table));
   }
 
@@ -284,7 +356,7 @@ final class TablesUpgrade implements Callable<Integer> {
       plan.statements().forEach(sql -> console.out().println(sql + ";"));
       console
           .out()
-          .println("-- Then Millrace fills the columns. Documents with further fields add more.");
+          .println("-- Millrace also fills the columns. Documents with further fields add more.");
     }
   }
 

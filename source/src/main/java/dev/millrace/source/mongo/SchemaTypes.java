@@ -19,8 +19,10 @@ import dev.millrace.source.mongo.lookup.PositionCollections;
 import dev.millrace.source.mongo.options.MongoSourceOptions;
 import dev.millrace.source.mongo.snapshot.FractionSearch;
 import dev.millrace.source.mongo.snapshot.SamplesAhead;
+import dev.millrace.source.mongo.snapshot.TypeSearch;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.DeclaredTypes;
+import dev.millrace.table.FieldRules;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,6 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -163,6 +166,34 @@ public final class SchemaTypes implements DeclaredTypes {
       LOG.debug("searching {} for fractions", namespace, e);
       return Set.of();
     }
+  }
+
+  @Override
+  public synchronized CompletableFuture<Optional<Set<ColumnType>>> typesOf(
+      Namespace namespace, String array, String field) {
+    // A hash or a mask has another type than the value in MongoDB.
+    String top = FieldRules.steps(array.isEmpty() ? field : array).getFirst();
+    if (privatePaths(namespace).stream()
+        .map(it -> it.split("\\.", 2)[0])
+        .anyMatch(it -> it.equals(top) || it.equals(PrivateFields.EVERY))) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+    CompletableFuture<Optional<Set<ColumnType>>> types;
+    try {
+      TypeSearch search =
+          new TypeSearch(client(), namespace, source.subset().of(namespace).filter());
+      types =
+          CompletableFuture.supplyAsync(
+              () -> Optional.of(search.of(array, field)),
+              task -> Thread.ofPlatform().daemon().name("millrace-types").start(task));
+    } catch (RuntimeException e) {
+      types = CompletableFuture.failedFuture(e);
+    }
+    return types.exceptionally(any -> {
+      // Do not log the exception's message: the error of a filter can quote a private value.
+      LOG.debug("cannot search {} for the types of a field", namespace);
+      return Optional.empty();
+    });
   }
 
   @Override

@@ -57,7 +57,12 @@ public final class ColumnCodes {
                     prefix + "MISMATCH",
                     Reaction.CONTINUES,
                     "Values have another type than their column, for example the hashes of a number that became private. Or they cannot be converted to a type that you chose, or the row has no room for them. The column is NULL, or has numbers as text. `document` has the values.",
-                    "If the field has a new type, stop the pipeline with `millrace stop`, and run `millrace tables upgrade --retype COLLECTION.FIELD`. For a type that you chose, correct the documents or the type."),
+                    "If the field has a new type and the column does not follow by itself, run `millrace tables upgrade --retype COLLECTION.FIELD`. For a type that you chose, correct the documents or the type."),
+                new Code(
+                    prefix + "RETYPED",
+                    Reaction.CONTINUES,
+                    "A column has changed its type, because all values of its field have another one, or because of `tables upgrade`. Or Millrace has abandoned such a change, and the column is as before.",
+                    "Adapt the queries that need the old type, and load incremental models from scratch. To keep a type for good, name it in `types`."),
                 new Code(
                     prefix + "COLUMN-STALE",
                     Reaction.CONTINUES,
@@ -81,7 +86,7 @@ public final class ColumnCodes {
                 new Code(
                     prefix + "POSTPONED",
                     Reaction.CONTINUES,
-                    "Millrace cannot add or fill a column, or drop a table, for example during a long query or a dump. Rows keep arriving, and `document` has all values. Millrace completes the change by itself. After an upgrade, the message can also say that older rows get numbers or dates from text.",
+                    "Millrace cannot add, fill or retype a column, or drop a table, for example during a long query or a dump. Rows keep arriving, and `document` has all values. Millrace completes the change by itself. After an upgrade, the message can also say that older rows get numbers or dates from text.",
                     "Nothing, if another session uses the table. Otherwise remove the cause, or run the statement in the message. If older rows get values, load incremental models in full afterwards."),
                 new Code(
                     prefix + "FRESHNESS",

@@ -6,6 +6,8 @@ import dev.millrace.sql.database.ExclusiveStatements.Refusal;
 import dev.millrace.sql.state.ColumnCatalog;
 import dev.millrace.sql.state.PostponedChanges;
 import dev.millrace.sql.state.RelatedTables;
+import dev.millrace.sql.state.TypeNote;
+import dev.millrace.sql.state.TypeNotes;
 import dev.millrace.sql.table.PostponedMessages;
 import dev.millrace.table.FieldRules;
 import dev.millrace.table.MissingPart;
@@ -129,6 +131,17 @@ final class MissingParts {
   boolean awaitsPostponedColumns(Connection connection, List<String> tables) throws SQLException {
     for (String table : tables) {
       if (lateFields(connection, table).values().stream().anyMatch(it -> !it.needsPerson())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Whether a retype has yet to correct {@code _mismatches} in one of the tables. */
+  boolean awaitsRetype(Connection connection, List<String> tables) throws SQLException {
+    TypeNotes notes = new TypeNotes(dialect, connection);
+    for (String table : notes.exist() ? tables : List.<String>of()) {
+      if (notes.ofTable(table).stream().anyMatch(TypeNote::hasUntidyRows)) {
         return true;
       }
     }

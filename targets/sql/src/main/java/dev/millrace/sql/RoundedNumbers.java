@@ -9,6 +9,7 @@ import java.math.BigDecimal;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the numbers that lose digits because their columns store doubles, as those of SQLite do. A
@@ -32,13 +33,16 @@ final class RoundedNumbers {
     return doubles.isEmpty()
         ? List.of()
         : cells.stream()
-            .filter(it -> doubles.get(it.field()) instanceof Double stored && isRounded(it, stored))
+            .filter(it -> isRounded(it, doubles.get(it.field())))
             .map(it -> MissingField.Cause.ROUNDED.in(prefix + it.field()))
             .toList();
   }
 
   /** No double equals 19.99, but the nearest one is printed with these digits, so none is lost. */
-  private static boolean isRounded(Cell cell, double stored) {
+  private static boolean isRounded(Cell cell, @Nullable Double stored) {
+    if (stored == null) {
+      return false;
+    }
     BigDecimal number = CellValues.number(cell);
     return number != null
         && number.compareTo(BigDecimal.valueOf(stored)) != 0

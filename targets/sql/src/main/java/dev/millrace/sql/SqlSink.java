@@ -24,8 +24,10 @@ import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.parts.CollectionListing;
 import dev.millrace.sink.parts.ColumnCounts;
+import dev.millrace.sink.parts.Retyping;
 import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.sink.parts.TableConstraints;
+import dev.millrace.sink.parts.TypeNotice;
 import dev.millrace.sql.batch.AnnouncedBatch;
 import dev.millrace.sql.batch.BatchTransaction.Parts;
 import dev.millrace.sql.batch.BatchWrite;
@@ -33,11 +35,13 @@ import dev.millrace.sql.batch.Recovery;
 import dev.millrace.sql.batch.RowSteps;
 import dev.millrace.sql.batch.TableLimitBatch;
 import dev.millrace.sql.batch.TimeLimitBatch;
+import dev.millrace.sql.catalog.BetweenBatches;
 import dev.millrace.sql.catalog.Catalog;
 import dev.millrace.sql.catalog.ForeignKeyCatalog;
 import dev.millrace.sql.catalog.PostponedWork;
 import dev.millrace.sql.database.Database;
 import dev.millrace.sql.database.ReadAhead;
+import dev.millrace.sql.retype.RetypeWork;
 import dev.millrace.sql.state.CommitTable;
 import dev.millrace.sql.state.DeadLetters;
 import dev.millrace.sql.state.FreshnessTable;
@@ -67,6 +71,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.bson.BsonValue;
 
 /**
@@ -84,7 +89,7 @@ import org.bson.BsonValue;
  * which other connections write ({@code EarlyWrites}), can commit before their batch. A separate
  * thread writes, so that the next batch is converted meanwhile.
  */
-public final class SqlSink extends TableWriter implements TableConstraints, ColumnCounts {
+public final class SqlSink extends TableWriter implements TableConstraints, ColumnCounts, Retyping {
   /**
    * An idle sink checks that the database has not lost the last batch, as it can in a failover.
    * Frequent checks would keep a serverless database from suspending itself. So the sink checks
@@ -132,6 +137,11 @@ public final class SqlSink extends TableWriter implements TableConstraints, Colu
   /** Alters tables between batches, if a change such as a new column could not be made at once. */
   private volatile Optional<PostponedWork> postponed = Optional.empty();
 
+  /** Changes the types of columns between batches; empty for tables without columns for fields. */
+  private volatile Optional<RetypeWork> retypes = Optional.empty();
+
+  private final BetweenBatches turns;
+
   /** The rules by which a batch converts documents to rows. */
   private volatile TableParcel.Form form;
 
@@ -163,6 +173,7 @@ public final class SqlSink extends TableWriter implements TableConstraints, Colu
         new FreshnessTable(database.dialect(), pipeline, suspended, InstantSource.system());
     this.state = new StateTable(database.dialect(), pipeline);
     this.owners = new SqlOwnerStore(database, config.name(), pipeline);
+    this.turns = new BetweenBatches(database, state, owners);
     this.owning = new GuardedOwners(owners, this::filledTables, /* isReadableBeforeFence= */ false);
     this.writer =
         new WritingThread(
@@ -218,8 +229,19 @@ public final class SqlSink extends TableWriter implements TableConstraints, Colu
     form = form(start.layout());
     catalog = Optional.of(start.tables());
     if (!database.isTrial()) {
-      postponed =
-          Optional.of(new PostponedWork(database, state, owners, start.tables(), start.layout()));
+      postponed = Optional.of(new PostponedWork(database, start.tables(), start.layout(), turns));
+      if (start.layout().hasColumns()) {
+        retypes =
+            Optional.of(
+                new RetypeWork(
+                    database,
+                    state,
+                    owners,
+                    start.tables(),
+                    start.layout(),
+                    turns,
+                    InstantSource.system()));
+      }
       freshness.streamsTo(start.owners().followed());
       freshness.start(
           connection,
@@ -259,6 +281,7 @@ public final class SqlSink extends TableWriter implements TableConstraints, Colu
         .withConstraints(this)
         .withColumnCounts(this)
         .withPostponing(this::postponedChanges)
+        .withRetyping(this)
         .withTableTimes(times::shares)
         .withProgressCheck(database::isMakingProgress)
         .withOwning(owning);
@@ -354,11 +377,26 @@ public final class SqlSink extends TableWriter implements TableConstraints, Colu
         || (database.dialect().maySleep()
             ? batchChain.isCheckDue(checkAfter)
             : batchChain.isCheckDue())
-        || postponed.filter(PostponedWork::isDue).isPresent();
+        || postponed.filter(PostponedWork::isDue).isPresent()
+        || retypes.filter(RetypeWork::isDue).isPresent();
   }
 
   private List<Finding> postponedChanges() {
-    return postponed.map(PostponedWork::notices).orElse(List.of());
+    return Stream.concat(
+            postponed.map(PostponedWork::notices).stream(),
+            retypes.map(RetypeWork::underWay).stream())
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  @Override
+  public List<TypeNotice> typeNotices() {
+    return retypes.map(RetypeWork::typeNotices).orElse(List.of());
+  }
+
+  @Override
+  public void reviewTypes() {
+    retypes.ifPresent(RetypeWork::reviewTypes);
   }
 
   /**
@@ -395,10 +433,17 @@ public final class SqlSink extends TableWriter implements TableConstraints, Colu
       owning.guard().committed();
       // Run postponed changes of tables outside the retry above: the batch is committed, and must
       // not be written again if they fail.
-      postponed.ifPresent(it -> it.afterBatch(stored));
+      postponed.ifPresent(it -> workBetweenBatches(it, stored, steps.isEmpty()));
       return stored;
     })
         ::get;
+  }
+
+  private void workBetweenBatches(PostponedWork work, Checkpoint stored, boolean wasEmpty) {
+    turns.afterBatch(wasEmpty);
+    work.afterBatch(stored);
+    retypes.ifPresent(it ->
+        it.afterBatch(new RetypeWork.Situation(stored, suspended::contains, work::hasWorkFor)));
   }
 
   private void reviewInherited(Checkpoint through) {

@@ -7,9 +7,11 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
+import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
+import dev.millrace.model.Reason;
 import dev.millrace.model.Term;
 import dev.millrace.owner.Owners;
 import dev.millrace.sql.catalog.Catalog;
@@ -19,6 +21,7 @@ import dev.millrace.sql.database.ExclusiveStatements;
 import dev.millrace.sql.database.KeyRanges;
 import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.database.SkippedWrites;
+import dev.millrace.sql.retype.RetypeUpgrade;
 import dev.millrace.sql.state.ColumnSettings;
 import dev.millrace.sql.state.CommitTable;
 import dev.millrace.sql.state.PostponedChanges;
@@ -36,6 +39,7 @@ import dev.millrace.table.RowFields;
 import dev.millrace.table.RowVersion;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;
+import dev.millrace.table.TypeChanges;
 import dev.millrace.writer.columns.Layout;
 import dev.millrace.writer.columns.OptionalColumns;
 import dev.millrace.writer.columns.RowCells;
@@ -47,13 +51,17 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
@@ -89,6 +97,13 @@ public final class SqlTableUpgrade implements TableUpgrade {
   private final SuspendedTables suspended;
   private final CellReader cells;
   private final RestUpgrade rest;
+  private final RetypeUpgrade retypes;
+
+  /** The parts that change the types of columns. */
+  private List<Part> retyped = List.of();
+
+  /** The parts of {@link #retyped} whose snapshots are not requested yet. */
+  private final Set<Part> unbegun = new HashSet<>();
 
   /** The parts that convert the column {@code document}. */
   private List<Part> conversions = List.of();
@@ -118,6 +133,9 @@ public final class SqlTableUpgrade implements TableUpgrade {
     this.suspended = new SuspendedTables(database.dialect(), pipeline, false);
     this.pipeline = pipeline;
     this.rest = new RestUpgrade(database, config, state);
+    this.retypes =
+        new RetypeUpgrade(
+            database, config, state, InstantSource.system(), it -> typedTables(it, true));
     this.cells = CellReader.withOptionalCells(config.columns().rules());
   }
 
@@ -159,7 +177,17 @@ public final class SqlTableUpgrade implements TableUpgrade {
   }
 
   @Override
+  public Optional<TypeChanges> typeChanges() {
+    return Optional.of(retypes);
+  }
+
+  @Override
   public List<Part> left() {
+    retyped = retypes.left();
+    unbegun.addAll(retyped);
+    if (retypes.isLeftToPipeline()) {
+      return retyped;
+    }
     conversions =
         database.read(
             "reading tables in",
@@ -181,7 +209,7 @@ public final class SqlTableUpgrade implements TableUpgrade {
             && !database.read("reading tables in", state::layout).hasColumns();
     return onlyRenames
         ? renames
-        : Stream.of(conversions, rewrites(), renames).flatMap(List::stream).toList();
+        : Stream.of(conversions, retyped, rewrites(), renames).flatMap(List::stream).toList();
   }
 
   private NameUpgrade names(Connection connection) throws SQLException {
@@ -206,7 +234,7 @@ public final class SqlTableUpgrade implements TableUpgrade {
             return parts;
           }
           if (changesOnlyTypes(layout)) {
-            return changedTypes(connection).left(toRetype(connection, true));
+            return joinUpgrade(connection).left(toJoin(connection, true));
           }
           for (Map.Entry<Namespace, String> entry : own(connection, tables).entrySet()) {
             if (dialect().metadata().optionalColumns(connection, entry.getValue()).isPresent()) {
@@ -225,7 +253,13 @@ public final class SqlTableUpgrade implements TableUpgrade {
 
   @Override
   public List<String> skippedTables() {
-    return database.read("reading tables in", it -> List.copyOf(toRetype(it, false).values()));
+    return database.read(
+        "reading tables in",
+        it -> {
+          Set<String> skipped = new TreeSet<>(toJoin(it, false).values());
+          skipped.addAll(retypes.differing(it, typedTables(it, false)));
+          return List.copyOf(skipped);
+        });
   }
 
   @Override
@@ -236,15 +270,20 @@ public final class SqlTableUpgrade implements TableUpgrade {
   @Override
   public List<String> unfilledRows() {
     return database.read(
-        "reading tables in", it -> changedTypes(it).unfilledRows(toRetype(it, true), pipeline));
+        "reading tables in", it -> joinUpgrade(it).unfilledRows(toJoin(it, true), pipeline));
+  }
+
+  private Map<Namespace, String> toJoin(Connection connection, boolean isFollowed)
+      throws SQLException {
+    return joinUpgrade(connection).differing(typedTables(connection, isFollowed));
   }
 
   /**
-   * Returns the tables whose columns have other types than the configured.
+   * Returns the pipeline's tables, if they have columns for fields.
    *
-   * @param isFollowed whether to return those that a snapshot would fill again, or the others
+   * @param isFollowed whether to return those that the pipeline still writes, or the others
    */
-  private Map<Namespace, String> toRetype(Connection connection, boolean isFollowed)
+  private Map<Namespace, String> typedTables(Connection connection, boolean isFollowed)
       throws SQLException {
     TableNames tables = new TableNames(dialect(), connection, config.name());
     if (!changesOnlyTypes(state.layout(connection)) || !tables.exists()) {
@@ -258,7 +297,7 @@ public final class SqlTableUpgrade implements TableUpgrade {
             .orElse(CopyState.NEW);
     Map<Namespace, String> own = own(connection, tables);
     own.keySet().removeIf(it -> isFollowed(it, snapshots) != isFollowed);
-    return changedTypes(connection).differing(own);
+    return own;
   }
 
   /** Asks the settings too, because the checkpoint knows only those of the last start. */
@@ -286,8 +325,8 @@ public final class SqlTableUpgrade implements TableUpgrade {
     return own;
   }
 
-  private ChangedTypes changedTypes(Connection connection) {
-    return new ChangedTypes(dialect(), connection, config.columns().rules(), joins(connection));
+  private JoinUpgrade joinUpgrade(Connection connection) {
+    return new JoinUpgrade(dialect(), connection, config.columns().rules(), joins(connection));
   }
 
   private Part part(Connection connection, Namespace namespace, String table) throws SQLException {
@@ -332,19 +371,20 @@ public final class SqlTableUpgrade implements TableUpgrade {
     if (conversions.contains(part)) {
       return convert(term, part.table());
     }
+    if (retyped.contains(part)) {
+      return retype(term, part);
+    }
     return retryWhileLocked(
         "upgrading a table in",
         connection -> {
           Optional<Stored> stored = lockState(connection, term);
           Layout layout = state.layout(connection);
           if (changesOnlyTypes(layout)) {
-            return changedTypes(connection)
-                .apply(
-                    part,
-                    layout.hasRest(),
-                    stored.flatMap(Stored::checkpoint).orElseThrow(),
-                    suspended,
-                    new CommitTable(dialect(), pipeline));
+            if (!joinUpgrade(connection).apply(part, layout.hasRest())) {
+              return 0L;
+            }
+            requestSnapshot(connection, stored, part);
+            return Math.max(1, part.rows());
           }
           if (layout == Layout.DOCUMENTS) {
             state.setLayout(connection, Layout.PARTLY_UPGRADED);
@@ -352,6 +392,45 @@ public final class SqlTableUpgrade implements TableUpgrade {
           }
           return write(connection, part);
         });
+  }
+
+  private long retype(Term term, Part part) {
+    if (unbegun.remove(part) && retypes.needsSnapshot(part)) {
+      retryWhileLocked(
+          "upgrading a table in",
+          connection -> {
+            requestSnapshot(connection, lockState(connection, term), part);
+            return true;
+          });
+    }
+    return retypes.step(
+        new RetypeUpgrade.Transactions() {
+          @Override
+          public <T> T run(Database.Work<T> work) {
+            return database.write(
+                "upgrading a table in",
+                connection -> {
+                  lockState(connection, term);
+                  return work.on(connection);
+                });
+          }
+        },
+        part);
+  }
+
+  private void requestSnapshot(Connection connection, Optional<Stored> stored, Part part)
+      throws SQLException {
+    Checkpoint at = stored.flatMap(Stored::checkpoint).orElseThrow();
+    if (!at.copy().active()) {
+      throw Failure.fatal(
+          dialect().code("COLUMNS"),
+          "the columns of table %s cannot change with `snapshot: never`, because only a snapshot has their values. Set `snapshot: initial`, and start the pipeline once"
+              .formatted(part.table()));
+    }
+    String reason = "columns of table %s have new types".formatted(part.table());
+    suspended.load(connection);
+    suspended.awaitSnapshot(connection, part.namespace(), Reason.other(reason), at);
+    new CommitTable(dialect(), pipeline).withdraw(connection, reason);
   }
 
   private long convert(Term term, String table) {

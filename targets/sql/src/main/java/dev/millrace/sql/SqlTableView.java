@@ -587,15 +587,14 @@ public final class SqlTableView implements OwnedTables {
 
   private boolean awaitsColumns(Connection connection, Namespace namespace) throws SQLException {
     Found table = table(connection, namespace).orElse(null);
-    return table != null
-        && table
-            .missing()
-            .awaitsPostponedColumns(
-                connection,
-                Stream.concat(
-                        Stream.of(table.name()),
-                        table.children().stream().map(ChildTableView::table))
-                    .toList());
+    if (table == null) {
+      return false;
+    }
+    List<String> names =
+        Stream.concat(Stream.of(table.name()), table.children().stream().map(ChildTableView::table))
+            .toList();
+    return table.missing().awaitsPostponedColumns(connection, names)
+        || table.missing().awaitsRetype(connection, names);
   }
 
   /** Returns the collection's table; empty if it is missing or lacks Millrace's columns. */

@@ -110,13 +110,25 @@ public abstract class ColumnFixture {
       if (joined.length > 0) {
         assertThat(upgrade.join(List.of(joined))).isTrue();
       }
-      for (TableUpgrade.Part part : upgrade.left()) {
-        while (upgrade.step(TERM, part) > 0) {
-          // Until there are no more.
-        }
-      }
-      upgrade.complete(TERM);
+      complete(upgrade);
     }
+  }
+
+  /** As with {@code --overwrite}. */
+  protected final void upgradeDespiteLosses(TableOptions options) {
+    try (TableUpgrade upgrade = place().upgrade(options, "orders")) {
+      upgrade.typeChanges().orElseThrow().acceptLosses();
+      complete(upgrade);
+    }
+  }
+
+  private static void complete(TableUpgrade upgrade) {
+    for (TableUpgrade.Part part : upgrade.left()) {
+      while (upgrade.step(TERM, part) > 0) {
+        // Until there are no more.
+      }
+    }
+    upgrade.complete(TERM);
   }
 
   /**

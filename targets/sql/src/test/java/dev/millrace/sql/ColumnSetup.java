@@ -54,7 +54,9 @@ public final class ColumnSetup {
             given.getBoolean("history", false),
             given.getInteger("max_columns", 300),
             sqlTypes);
-    ColumnOptions columns = ColumnOptions.USUAL.with(new ColumnRules(rules, Map.of()));
+    boolean isPlain = !"relaxed".equals(given.get("json"));
+    ColumnOptions columns =
+        new ColumnOptions(Optional.empty(), isPlain, new ColumnRules(rules, Map.of()));
     return new TableOptions(
             JsonMode.RELAXED,
             new TableName(given.get("table", "{collection}")),

@@ -296,7 +296,7 @@ public abstract class RestCases extends ColumnFixture {
     begin(rest("soft_deletes: true"));
     deliver(source.delete(ORDERS, new BsonString("a")));
     close();
-    upgradeAll(rest("soft_deletes: true, types: {note: 'number'}"));
+    upgradeDespiteLosses(rest("soft_deletes: true, types: {note: 'number'}"));
     assertDocuments("orders", ORDER);
   }
 

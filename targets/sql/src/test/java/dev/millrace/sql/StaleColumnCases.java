@@ -164,7 +164,7 @@ public abstract class StaleColumnCases extends ColumnFixture {
   }
 
   @Test
-  void changesATypeWithItsIndexesAndWithoutACommitPoint() {
+  void changesATypeAndKeepsItsIndexesAndTheCommitPoint() {
     begin("{}");
     close();
     execute("CREATE INDEX mine ON orders (id) WHERE code IS NOT NULL");
@@ -174,7 +174,7 @@ public abstract class StaleColumnCases extends ColumnFixture {
     upgradeAll(settings("{types: {code: 'text'}}"));
 
     assertThat(lines("SELECT consistent FROM millrace_commits"))
-        .containsExactly(place().truth(false));
+        .containsExactly(place().truth(true));
     execute("DROP INDEX mine");
   }
 

@@ -17,7 +17,6 @@ import dev.millrace.table.FieldRules;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableUpgrade.Part;
-import dev.millrace.testing.SnapshotMarkers;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -131,20 +130,18 @@ public abstract class TableUpgradeCases extends ColumnFixture {
     close();
     upgradeAll(options);
     open(options);
-    assertThat(sink.parts().suspended()).containsOnlyKeys(ORDERS);
-    Generation snapshot = source.generation();
-    deliver(SnapshotMarkers.reset(ORDERS, snapshot), order("{_id: 'b', total: 'many'}"));
+    assertThat(sink.parts().suspended()).isEmpty();
     assertThat(lines("SELECT total FROM orders WHERE id = 'b'")).containsExactly("many");
     assertThat(lines("SELECT other FROM orders WHERE id = 'a'")).containsExactly("1");
     assertThat(
             lines("SELECT total, total_2 FROM orders_history WHERE valid_to IS NULL ORDER BY id"))
-        .containsExactly("5|null", "null|many");
+        .containsExactly("5|5", "null|many");
     // Only if it is there again.
     execute("DROP INDEX mine");
   }
 
   @Test
-  void keepsTheValuesOfATableThatNoSnapshotWouldFill() {
+  void keepsTheTypesOfATableThatThePipelineHasLeft() {
     Namespace left = new Namespace("shop", "left");
     open(ColumnOptions.USUAL);
     var parcel = sink.newParcel();
@@ -161,7 +158,7 @@ public abstract class TableUpgradeCases extends ColumnFixture {
         .await();
     close();
 
-    TableOptions options = ColumnSetup.settings("{types: {zip: 'boolean'}}");
+    TableOptions options = ColumnSetup.settings("{types: {zip: 'text'}}");
     try (TableUpgrade upgrade = place().upgrade(options, "orders")) {
       assertThat(upgrade.left()).extracting(Part::table).containsExactly("orders");
       assertThat(upgrade.skippedTables()).containsExactly("left");
@@ -172,16 +169,18 @@ public abstract class TableUpgradeCases extends ColumnFixture {
   }
 
   @Test
-  void namesTheRowsThatNoSnapshotWouldFill() {
+  void namesAValueOfADeletedRowThatANewTypeCannotHold() {
     open(ColumnSetup.settings("{soft_deletes: true}"));
     deliver(order("{_id: 'a', zip: 10115}"), source.malformed(ORDERS));
     deliver(source.delete(ORDERS, new BsonString("a")));
     close();
     TableOptions options = ColumnSetup.settings("{soft_deletes: true, types: {zip: 'boolean'}}");
     try (TableUpgrade upgrade = place().upgrade(options, "orders")) {
-      assertThat(upgrade.unfilledRows())
-          .containsExactly(
-              "soft-deleted rows of table orders", "rows of table orders that have dead letters");
+      assertThat(upgrade.unfilledRows()).isEmpty();
+      assertThat(upgrade.typeChanges().orElseThrow().lostValues())
+          .singleElement()
+          .asString()
+          .contains("column zip", "1 value", "id a");
     }
   }
 

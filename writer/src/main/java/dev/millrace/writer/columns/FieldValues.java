@@ -325,7 +325,10 @@ public final class FieldValues {
     String mismatches = row.mismatches();
     if (mismatches != null) {
       json.ascii(separator).quoted(TableShape.MISMATCHES).ascii(": ");
-      json.raw(mismatches.getBytes(StandardCharsets.UTF_8));
+      // A retype appends its field, so the order of the list has no meaning.
+      List<String> fields = fieldNamesIfValid(mismatches);
+      String shown = fields.size() > 1 ? array(fields.stream().sorted().toList()) : mismatches;
+      json.raw(shown.getBytes(StandardCharsets.UTF_8));
     }
     json.ascii('}');
   }

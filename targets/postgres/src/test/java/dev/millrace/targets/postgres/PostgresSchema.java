@@ -114,7 +114,11 @@ final class PostgresSchema implements FreshDatabase {
 
   @Override
   public TableUpgrade upgrade(TableOptions tables, String pipeline) {
-    return config(tables).parts().upgrades().orElseThrow().open(pipeline, Map.of());
+    return config(tables)
+        .parts()
+        .upgrades()
+        .orElseThrow()
+        .open(pipeline, tables.columns().rules().retyped());
   }
 
   /**

@@ -496,7 +496,16 @@ public final class Catalog {
     return Optional.ofNullable(open.get(namespace)).map(Table::shape);
   }
 
-  void close(Namespace namespace) throws SQLException {
+  /** See {@link TypedTables#refreshHistory}. It does not open the collection's table. */
+  public void refreshHistory(Namespace namespace, String table, List<String> ids)
+      throws SQLException {
+    if (typed.isPresent() && typed.get().hasHistory(namespace)) {
+      typed.get().refreshHistory(namespace, definitions.shape(table), ids);
+    }
+  }
+
+  /** Makes the next write read the definitions of the collection's tables again. */
+  public void close(Namespace namespace) throws SQLException {
     open.close(namespace);
   }
 

@@ -1,5 +1,6 @@
 package dev.millrace.sql.catalog;
 
+import dev.millrace.sql.database.ColumnValues;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.database.SkippedWrites;
@@ -7,11 +8,9 @@ import dev.millrace.sql.table.DocumentRewrite;
 import dev.millrace.sql.table.PrivateColumns;
 import dev.millrace.table.Cell;
 import dev.millrace.table.ColumnType;
-import dev.millrace.table.Utf8Text;
 import dev.millrace.writer.columns.DocumentCells;
 import dev.millrace.writer.columns.FieldColumn;
 import dev.millrace.writer.columns.FieldValues;
-import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -104,13 +103,7 @@ final class ColumnFill implements FillSource.Updates {
     @Nullable Object[] stored = values.of(cells).stored();
     List<@Nullable Object> parameters = new ArrayList<>();
     for (int i = 0; i < stored.length; i++) {
-      boolean isJson = columns.get(i).type() == ColumnType.JSON;
-      parameters.add(
-          switch (stored[i]) {
-            case Utf8Text text -> text.toString();
-            case byte[] json when isJson -> new String(json, StandardCharsets.UTF_8);
-            case null, default -> stored[i];
-          });
+      parameters.add(ColumnValues.bound(columns.get(i), stored[i]));
     }
     parameters.addAll(key);
     updates.computeIfAbsent(condition, any -> new ArrayList<>()).add(parameters.toArray());

@@ -9,10 +9,12 @@ import dev.millrace.sql.table.RowSizes;
 import dev.millrace.sql.table.StoredCells;
 import dev.millrace.table.Cell;
 import dev.millrace.table.ColumnOptions;
+import dev.millrace.table.FieldRules;
 import dev.millrace.table.Item;
 import dev.millrace.writer.columns.DocumentCells;
 import dev.millrace.writer.columns.FieldColumn;
 import dev.millrace.writer.columns.FieldValues;
+import dev.millrace.writer.columns.OptionalColumns;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -28,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Reads the values of stored rows from their documents, so that their columns can be filled. It
  * serves a collection's table, a child table and a history. Works inside the open transaction.
  */
-final class FillSource {
+public final class FillSource {
   /** Limits the size of the documents that one transaction reads, and of the updates in memory. */
   private static final long MAX_BYTES = 4L << 20;
 
@@ -46,6 +48,9 @@ final class FillSource {
   private final DocumentCells documents;
   private final boolean hasRest;
 
+  /** The SQL that selects a row's document. */
+  private String selected = DOCUMENT;
+
   /**
    * One row of the table.
    *
@@ -54,7 +59,7 @@ final class FillSource {
    * @param hasEnded whether it is a soft-deleted row, or a past state in a history
    * @param condition the SQL condition that selects it, with the parameters {@code key}
    */
-  record StoredRow(
+  public record StoredRow(
       List<Cell> cells,
       List<String> mismatches,
       boolean hasEnded,
@@ -62,7 +67,7 @@ final class FillSource {
       List<Object> key) {}
 
   /** Collects the updates of rows. */
-  interface Updates {
+  public interface Updates {
     void add(StoredRow row);
 
     /** Writes and forgets the updates so far. */
@@ -81,6 +86,21 @@ final class FillSource {
             && !options.rules().of(owner.namespace()).history();
   }
 
+  /** Returns a source that may leave out all other fields, which is faster. Not for a history. */
+  public static FillSource ofField(
+      CatalogParts parts, TableOwner owner, DocumentCells documents, String path)
+      throws SQLException {
+    FillSource source = new FillSource(parts, owner, documents);
+    Optional<OptionalColumns> columns =
+        parts.dialect().metadata().optionalColumns(parts.connection(), owner.parent());
+    // In the rest of a document, an added null would hide the value of the field's column.
+    if (!source.hasRest && columns.isPresent()) {
+      source.selected =
+          parts.dialect().retyping().documentWith(FieldRules.steps(path).getFirst(), columns.get());
+    }
+    return source;
+  }
+
   /** Whether the documents lack the values that the columns of their table have. */
   boolean hasRest() {
     return hasRest;
@@ -90,7 +110,7 @@ final class FillSource {
    * Passes on the rows of as many of the first ids as fit the size limit, at least one, and returns
    * these ids.
    */
-  List<String> read(List<String> ids, Updates updates) throws SQLException {
+  public List<String> read(List<String> ids, Updates updates) throws SQLException {
     String source = owner.isChildTable() ? owner.parent() : owner.table();
     if (!dialect.metadata().exists(connection, source)) {
       return ids;
@@ -98,7 +118,7 @@ final class FillSource {
     List<FieldColumn> withOnlyCopies =
         hasRest ? new ColumnCatalog(dialect, connection).present(source) : List.of();
     RowSizes measured = new RowSizes(connection, dialect, ids);
-    measured.add(source, "id", DOCUMENT, withOnlyCopies);
+    measured.add(source, "id", selected, withOnlyCopies);
     Map<String, Long> sizes = measured.bytes();
     long bytes = sizes.getOrDefault(ids.getFirst(), 0L);
     int count = 1;
@@ -128,7 +148,7 @@ final class FillSource {
     String sql =
         "SELECT id, %s, %s, CAST(%s AS TEXT)%s FROM %s WHERE document IS NOT NULL AND id IN (%s)"
             .formatted(
-                DOCUMENT,
+                selected,
                 dialect.columnValues().selectedMismatches(),
                 end,
                 hasRest ? StoredCells.selected(dialect, Optional.of(withOnlyCopies)) : "",

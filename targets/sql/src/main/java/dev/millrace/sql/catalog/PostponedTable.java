@@ -19,8 +19,6 @@ import dev.millrace.writer.columns.DocumentCells;
 import dev.millrace.writer.columns.FieldColumn;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,11 +34,6 @@ import org.jspecify.annotations.Nullable;
  * transaction.
  */
 final class PostponedTable {
-  /**
-   * The longest lock timeout, for a table that overlapping queries use all the time. Readers wait
-   * at most this long.
-   */
-  private static final Duration LONGEST_WAIT = Duration.ofMillis(400);
 
   private final Catalog tables;
   private final CatalogParts parts;
@@ -53,10 +46,7 @@ final class PostponedTable {
   private final String name;
   private final TextFillPass texts;
 
-  private Duration wait = ExclusiveStatements.SHORT_WAIT;
-
-  /** The transactions that held the table when the last attempt failed. */
-  private Set<String> holders = Set.of();
+  private final LockAttempts locks;
 
   private Pass pass = new Pass(List.of(), true);
 
@@ -112,6 +102,7 @@ final class PostponedTable {
     this.documents = documents;
     this.messages = new PostponedMessages(dialect, name);
     this.name = name;
+    this.locks = new LockAttempts(parts, name);
     this.texts = new TextFillPass(tables, documents, name);
   }
 
@@ -225,19 +216,11 @@ final class PostponedTable {
     return new Continues(messages.filling(waiting));
   }
 
-  /** Tries the statements, unless a transaction that blocked the last attempt is still open. */
   private Optional<Blocked> attempt(List<String> statements, Function<Refusal, Finding> notice)
       throws SQLException {
-    Set<String> before = dialect.locks().holders(connection, dialect.quoted(name));
-    if (!Collections.disjoint(holders, before)) {
-      return Optional.of(new Blocked(Refusal.IN_USE, notice.apply(Refusal.IN_USE), false));
-    }
-    Optional<Refusal> refusal = postponed.exclusive().attempt(name, statements, wait);
-    if (refusal.equals(Optional.of(Refusal.IN_USE))) {
-      holders = before;
-      wait = Collections.min(List.of(LONGEST_WAIT, wait.multipliedBy(2)));
-    }
-    return refusal.map(why -> new Blocked(why, notice.apply(why), true));
+    return locks
+        .attempt(statements)
+        .map(it -> new Blocked(it.why(), notice.apply(it.why()), it.hasTried()));
   }
 
   private Outcome endPass(TableOwner owner) throws SQLException {

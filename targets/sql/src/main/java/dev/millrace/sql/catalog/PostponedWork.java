@@ -3,14 +3,11 @@ package dev.millrace.sql.catalog;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
-import dev.millrace.model.Term;
 import dev.millrace.sql.database.Database;
 import dev.millrace.sql.database.ExclusiveStatements.Refusal;
 import dev.millrace.sql.database.SqlErrors;
 import dev.millrace.sql.database.TableError;
 import dev.millrace.sql.state.PostponedChanges;
-import dev.millrace.sql.state.SqlOwnerStore;
-import dev.millrace.sql.state.StateTable;
 import dev.millrace.sql.table.LateColumns;
 import dev.millrace.sql.table.PostponedMessages;
 import dev.millrace.writer.columns.DocumentCells;
@@ -25,21 +22,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Schedules the steps of each {@link PostponedTable} between batches, for at most half of the time.
- * They use the sink's connection, so no row changes between reading its document and filling it.
+ * Schedules the steps of each {@link PostponedTable} {@link BetweenBatches}.
  *
  * <p>Any thread may call {@link #isDue} and {@link #notices}. The rest is for the writing thread.
  */
 public final class PostponedWork {
   private static final Logger LOG = LoggerFactory.getLogger(PostponedWork.class);
 
-  private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
   private static final long FIRST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(16);
 
   private final Database database;
-  private final StateTable state;
-  private final SqlOwnerStore owners;
+  private final BetweenBatches turns;
   private final Catalog tables;
   private final PostponedChanges postponed;
   private final DocumentCells documents;
@@ -47,7 +41,6 @@ public final class PostponedWork {
 
   private volatile List<Finding> notices = List.of();
   private volatile long nextTurnNanos = System.nanoTime();
-  private long restsUntilNanos = System.nanoTime();
 
   private final class Task {
     private final String name;
@@ -66,12 +59,10 @@ public final class PostponedWork {
   }
 
   /** Reads the changes that earlier starts have postponed, in the open transaction. */
-  public PostponedWork(
-      Database database, StateTable state, SqlOwnerStore owners, Catalog tables, Layout layout)
+  public PostponedWork(Database database, Catalog tables, Layout layout, BetweenBatches turns)
       throws SQLException {
     this.database = database;
-    this.state = state;
-    this.owners = owners;
+    this.turns = turns;
     this.tables = tables;
     this.postponed = tables.parts().postponed();
     this.documents = new DocumentCells(tables.parts().config(), layout);
@@ -80,12 +71,16 @@ public final class PostponedWork {
   }
 
   public boolean isDue() {
-    return !notices.isEmpty() && isReached(nextTurnNanos);
+    return !notices.isEmpty() && turns.isDue(nextTurnNanos);
   }
 
   /** Describes each table's unfinished change, for the pipeline's status. */
   public List<Finding> notices() {
     return notices;
+  }
+
+  public boolean hasWorkFor(String table) {
+    return tasks.containsKey(table);
   }
 
   /** Takes the steps that are due, after the batch with this checkpoint is committed. */
@@ -94,16 +89,14 @@ public final class PostponedWork {
       syncTasksWith(
           database.read("reading postponed changes from", connection -> postponed.tables()));
     }
-    long began = System.nanoTime();
-    if (isReached(restsUntilNanos)) {
-      for (Task task = next();
-          task != null && isReached(task.dueNanos) && !isReached(began + TURN_NANOS);
-          task = next()) {
-        schedule(task, step(task, stored), stored);
+    turns.take(() -> {
+      Task task = next();
+      if (task == null || !BetweenBatches.isReached(task.dueNanos)) {
+        return false;
       }
-      long ended = System.nanoTime();
-      restsUntilNanos = ended + (ended - began);
-    }
+      schedule(task, step(task, stored), stored);
+      return true;
+    });
     publish();
   }
 
@@ -122,7 +115,7 @@ public final class PostponedWork {
   private PostponedTable.Outcome step(Task task, Checkpoint stored) {
     try {
       PostponedTable.Outcome outcome =
-          writeUnlessFenced(stored, connection -> task.table.step(stored.copy()));
+          turns.write(stored.term(), connection -> task.table.step(stored.copy()));
       task.table.committed();
       return outcome;
     } catch (MillraceException e) {
@@ -133,19 +126,6 @@ public final class PostponedWork {
       }
       throw e;
     }
-  }
-
-  private <T> T writeUnlessFenced(Checkpoint stored, Database.Work<T> work) {
-    return database.write(
-        "completing a change of a table in",
-        connection -> {
-          Term newest = state.readHead(connection, true).map(it -> it.term()).orElse(Term.NONE);
-          if (newest.compareTo(stored.term()) > 0) {
-            throw state.fencingError(stored.term(), newest);
-          }
-          owners.requireNoLoss(connection);
-          return work.on(connection);
-        });
   }
 
   private void schedule(Task task, PostponedTable.Outcome outcome, Checkpoint stored) {
@@ -176,8 +156,8 @@ public final class PostponedWork {
     }
     if (!why.equals(task.stored)) {
       task.stored =
-          writeUnlessFenced(
-              stored,
+          turns.write(
+              stored.term(),
               connection -> {
                 postponed.setReason(task.name, why);
                 return why;
@@ -187,12 +167,7 @@ public final class PostponedWork {
 
   private void publish() {
     Task next = next();
-    nextTurnNanos =
-        next == null || next.dueNanos - restsUntilNanos < 0 ? restsUntilNanos : next.dueNanos;
+    nextTurnNanos = next == null ? System.nanoTime() : next.dueNanos;
     notices = tasks.values().stream().map(it -> it.notice).toList();
-  }
-
-  private static boolean isReached(long nanos) {
-    return System.nanoTime() - nanos >= 0;
   }
 }

@@ -11,9 +11,10 @@ import java.util.Optional;
  * @param parent the collection's main table
  * @param related the child table or history; empty for the main table
  */
-record TableOwner(Namespace namespace, String parent, Optional<RelatedTables.Related> related) {
+public record TableOwner(
+    Namespace namespace, String parent, Optional<RelatedTables.Related> related) {
   /** Empty if the table does not exist, or Millrace has no record of it. */
-  static Optional<TableOwner> of(CatalogParts parts, String table) throws SQLException {
+  public static Optional<TableOwner> of(CatalogParts parts, String table) throws SQLException {
     if (!parts.dialect().metadata().exists(parts.connection(), table)) {
       return Optional.empty();
     }
@@ -25,20 +26,20 @@ record TableOwner(Namespace namespace, String parent, Optional<RelatedTables.Rel
     return parts.names().ownerOf(parent).map(it -> new TableOwner(it, parent, related));
   }
 
-  String table() {
+  public String table() {
     return related.map(RelatedTables.Related::name).orElse(parent);
   }
 
-  boolean isHistory() {
+  public boolean isHistory() {
     return related.isPresent() && related.get().path().equals(RelatedTables.HISTORY);
   }
 
-  boolean isChildTable() {
+  public boolean isChildTable() {
     return related.isPresent() && !isHistory();
   }
 
   /** Returns the array's path and a dot for a child table; otherwise the empty text. */
-  String prefix() {
+  public String prefix() {
     return isChildTable() ? related.orElseThrow().path() + "." : "";
   }
 }

@@ -1,10 +1,12 @@
 package dev.millrace.sql.database;
 
 import dev.millrace.table.ColumnType;
+import dev.millrace.table.Utf8Text;
 import dev.millrace.writer.columns.ColumnStorage;
 import dev.millrace.writer.columns.FieldColumn;
 import dev.millrace.writer.columns.internal.types.Conversion;
 import dev.millrace.writer.columns.internal.types.UserType;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -114,6 +116,16 @@ public interface ColumnValues extends ColumnStorage {
 
   /** Returns the SQL placeholder for a value of this column. JSON is bound as text. */
   String parameter(FieldColumn column);
+
+  /** Converts a stored value to the one that is bound to {@link #parameter}. */
+  static @Nullable Object bound(FieldColumn column, @Nullable Object stored) {
+    return switch (stored) {
+      case Utf8Text text -> text.toString();
+      case byte[] json when column.type() == ColumnType.JSON ->
+          new String(json, StandardCharsets.UTF_8);
+      case null, default -> stored;
+    };
+  }
 
   /** Returns the expression that a query must select for {@link #read}. */
   String selected(FieldColumn column);

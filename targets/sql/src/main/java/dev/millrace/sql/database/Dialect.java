@@ -20,6 +20,8 @@ public interface Dialect extends ColumnNames {
 
   SqlErrors errors();
 
+  SqlRetyping retyping();
+
   SqlConstraints constraints();
 
   /**

@@ -37,8 +37,8 @@ public interface SqlDdl {
   List<String> addColumnsSql(String table, List<String> columns);
 
   /**
-   * Changes the types of columns, and may set their values to NULL. The statements keep indexes,
-   * constraints and privileges, or fail.
+   * Changes the types of columns in place, and may set their values to NULL. The statements keep
+   * indexes, constraints and privileges, or fail.
    *
    * @param columns the current columns, each with what it becomes
    */

@@ -58,7 +58,7 @@ public interface SqlMetadata {
   }
 
   /**
-   * Looks up a type that the setting {@code types} names. Use the result only to create a column.
+   * Looks up a type that the setting {@code types} names. The result has no default.
    *
    * @throws dev.millrace.model.MillraceException {@code Fatal} if the database has no such type
    */

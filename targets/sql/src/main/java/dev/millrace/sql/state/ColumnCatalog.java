@@ -21,8 +21,8 @@ import java.util.TreeMap;
 
 /**
  * Records in {@code millrace_columns} which column of which table stores which field. An entry
- * changes in the same transaction as its table. A column keeps its name and type until the user
- * runs {@code millrace tables upgrade}.
+ * changes in the same transaction as its table. A column keeps its name until the user runs {@code
+ * millrace tables upgrade}.
  */
 public final class ColumnCatalog {
   static final String NAME = "millrace_columns";
@@ -53,9 +53,10 @@ public final class ColumnCatalog {
         type TEXT NOT NULL,
         position INTEGER NOT NULL,
         %s,
+        %s,
         PRIMARY KEY (table_name, field_path)
         """
-            .formatted(String.join(", ", NOTES)));
+            .formatted(String.join(", ", NOTES), TypeNotes.DEFINITION));
     own.addMissingColumns(NOTES);
   }
 
@@ -242,6 +243,11 @@ public final class ColumnCatalog {
     of(table).forEach(column -> names.add(column.name()));
     names.addAll(dialect.fixedColumnNames());
     return names;
+  }
+
+  /** Returns the names that the second columns of the table's retypes have, or would have. */
+  public List<String> namesDuringRetypes(String table) throws SQLException {
+    return of(table).stream().map(it -> new TypeNotes.Key(table, it.field()).newColumn()).toList();
   }
 
   /** Returns the column's name and type, as in {@code CREATE TABLE}. */

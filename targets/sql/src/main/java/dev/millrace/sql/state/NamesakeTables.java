@@ -27,6 +27,19 @@ public record NamesakeTables(Dialect dialect, Connection connection) {
    * far as {@link TableNumbers} shows that.
    */
   public List<Namesake> of(TableColumns table) throws SQLException {
+    return withItself(table).stream()
+        .filter(it -> !it.collection().equals(table.namespace()))
+        .toList();
+  }
+
+  /** As {@link #of}, without the tables that are newer than this one. */
+  public List<Namesake> olderThan(TableColumns table) throws SQLException {
+    return withItself(table).stream()
+        .takeWhile(it -> !it.collection().equals(table.namespace()))
+        .toList();
+  }
+
+  private List<Namesake> withItself(TableColumns table) throws SQLException {
     List<Object> parameters = new ArrayList<>();
     String name = "c.table_name";
     String joins = "";
@@ -45,12 +58,12 @@ public record NamesakeTables(Dialect dialect, Connection connection) {
               .formatted(dialect.quoted(TableNumbers.NAME), name);
       age = "COALESCE(n.table_number, 0), ";
     }
-    parameters.add(dialect.storable(table.namespace().database()));
+
     parameters.add(dialect.storable(table.namespace().collection()));
     OwnTable collections = new OwnTable(dialect, connection, TableNames.NAME);
     return Queries.rows(
         connection,
-        "SELECT c.database_name, c.collection_name, %s FROM %s AS c%s WHERE c.database_name <> ? AND c.collection_name = ? ORDER BY %sc.database_name"
+        "SELECT c.database_name, c.collection_name, %s FROM %s AS c%s WHERE c.collection_name = ? ORDER BY %sc.database_name"
             .formatted(name, collections.quoted(), joins, age),
         row -> new Namesake(collections.collection(row), row.get(2)),
         parameters.toArray());

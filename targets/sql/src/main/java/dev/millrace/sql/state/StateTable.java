@@ -51,14 +51,30 @@ public final class StateTable {
    */
   private static final int ADDED_FOR_REST = 2;
 
-  public static final int NEWEST_FORMAT = FORMAT_WITH_NOTES + ADDED_FOR_REST;
+  private static final int HIGHEST_WITHOUT_RETYPE = FORMAT_WITH_NOTES + ADDED_FOR_REST;
+
+  /**
+   * The number that is added to the format version while a retype is unfinished. Older versions
+   * would leave its second column in the table, with values that nothing updates or removes.
+   */
+  private static final int ADDED_FOR_RETYPE = 4;
+
+  public static final int NEWEST_FORMAT = HIGHEST_WITHOUT_RETYPE + ADDED_FOR_RETYPE;
+
+  /** As {@code REST_OFFSET_SQL}, for {@code ADDED_FOR_RETYPE}. */
+  private static final String RETYPE_OFFSET_SQL =
+      "CASE WHEN format > %s THEN %s ELSE 0 END"
+          .formatted(HIGHEST_WITHOUT_RETYPE, ADDED_FOR_RETYPE);
 
   /**
    * An SQL expression that gives {@code ADDED_FOR_REST} if the stored format version includes it,
    * and otherwise 0.
    */
   private static final String REST_OFFSET_SQL =
-      "CASE WHEN format > %s THEN %s ELSE 0 END".formatted(FORMAT_WITH_NOTES, ADDED_FOR_REST);
+      "CASE WHEN format - %s > %s THEN %s ELSE 0 END"
+          .formatted(RETYPE_OFFSET_SQL, FORMAT_WITH_NOTES, ADDED_FOR_REST);
+
+  private static final String OFFSETS_SQL = REST_OFFSET_SQL + " + " + RETYPE_OFFSET_SQL;
 
   private final Dialect dialect;
   private final String pipeline;
@@ -218,6 +234,15 @@ public final class StateTable {
             pipeline);
   }
 
+  /** Includes {@code ADDED_FOR_RETYPE} in the format version, or removes it. */
+  void setRetyping(Connection connection, boolean isRetyping) throws SQLException {
+    Queries.enqueue(
+        connection,
+        "UPDATE %1$s SET format = format - %2$s + %3$s WHERE pipeline = ? AND %2$s <> %3$s"
+            .formatted(table(), RETYPE_OFFSET_SQL, isRetyping ? ADDED_FOR_RETYPE : 0),
+        pipeline);
+  }
+
   /** Stores this term without comparing it with the stored one. */
   public void setTerm(Connection connection, Term term) throws SQLException {
     tableIn(connection)
@@ -253,7 +278,7 @@ public final class StateTable {
             "SELECT 1 FROM %s WHERE pipeline = ? AND format = "
                 + FORMAT_WITH_NOTES
                 + " + "
-                + REST_OFFSET_SQL,
+                + OFFSETS_SQL,
             pipeline);
   }
 
@@ -261,7 +286,7 @@ public final class StateTable {
     Queries.enqueue(
         connection,
         "UPDATE %1$s SET format = %2$s WHERE pipeline = ? AND format <> %2$s AND %3$s"
-            .formatted(table(), format + " + " + REST_OFFSET_SQL, condition),
+            .formatted(table(), format + " + " + OFFSETS_SQL, condition),
         pipeline);
   }
 

@@ -165,9 +165,9 @@ public final class ChildTables implements RelatedRows {
    * something to it, such as a view.
    */
   private void drop(Child child) throws SQLException {
-    List<String> own =
-        Stream.concat(OWN.stream(), catalog.of(child.name).stream().map(FieldColumn::name))
-            .toList();
+    List<String> own = new ArrayList<>(OWN);
+    catalog.of(child.name).forEach(it -> own.add(it.name()));
+    own.addAll(catalog.namesDuringRetypes(child.name));
     if (!dialect.metadata().reasonsToKeep(connection, namespace, child.name, own).isEmpty()
         || review.late().postponed().dropNowOrLater(child.name).isPresent()) {
       child.deleteWhere("1 = 1");

@@ -6,6 +6,7 @@ import dev.millrace.sql.database.KeyRanges;
 import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.state.ColumnCatalog;
 import dev.millrace.sql.state.ColumnNumbers;
+import dev.millrace.sql.state.TypeNotes;
 import dev.millrace.sql.state.UserTypes;
 import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.ColumnType;
@@ -50,6 +51,7 @@ public final class ColumnReview {
   private final LateColumns late;
   private final ColumnRecovery recovery;
   private final DeclaredColumns declared;
+  private final TypeWatch typeWatch;
 
   /** The tables that were already searched for ids that a join on {@code id} would miss. */
   private final Set<String> reviewedIds = new HashSet<>();
@@ -70,6 +72,7 @@ public final class ColumnReview {
     this.catalog = new ColumnCatalog(dialect, connection);
     this.warnings = warnings;
     this.late = late;
+    this.typeWatch = new TypeWatch(new TypeNotes(dialect, connection));
   }
 
   ColumnRecovery recovery() {
@@ -100,6 +103,10 @@ public final class ColumnReview {
 
   LateColumns late() {
     return late;
+  }
+
+  TypeWatch typeWatch() {
+    return typeWatch;
   }
 
   /**
@@ -282,11 +289,15 @@ public final class ColumnReview {
   }
 
   /** Reports the values that did not fit since the last call. */
-  void written(TableColumns table, FieldValues values, Map<String, Row> rows) {
+  void written(TableColumns table, FieldValues values, Map<String, Row> rows) throws SQLException {
     warnings.counts().written(table, values, rows);
+    typeWatch.written(table.name(), rows.keySet());
     for (FieldValues.Problem problem : values.takeProblems()) {
       switch (problem) {
-        case FieldValues.OtherType it -> otherType(table, it.column(), it.found());
+        case FieldValues.OtherType it -> {
+          otherType(table, it.column(), it.found());
+          typeWatch.otherType(table, it.column());
+        }
         case FieldValues.NotStorable it when it.column().userType() != null ->
             warnings.notConvertible(table, it.column());
         case FieldValues.NotStorable it ->

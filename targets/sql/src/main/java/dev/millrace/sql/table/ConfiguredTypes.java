@@ -41,7 +41,7 @@ public record ConfiguredTypes(Dialect dialect, Connection connection) {
     return typed;
   }
 
-  private FieldColumn withSqlType(FieldColumn column, String name) throws SQLException {
+  public FieldColumn withSqlType(FieldColumn column, String name) throws SQLException {
     UserType type = dialect.metadata().namedType(connection, name);
     return new FieldColumn(column.field(), column.name(), type.conversion().valueType())
         .asDeclared()

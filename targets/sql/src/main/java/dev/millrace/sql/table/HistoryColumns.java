@@ -164,6 +164,13 @@ final class HistoryColumns {
     late.written(name, waiting, rows, fields -> Stream.of(fields.cells()));
   }
 
+  /** Records that these rows need values for the postponed columns, if there are any. */
+  void rewritten(List<String> ids) throws SQLException {
+    if (isAnyLate) {
+      late.postponed().rows().add(name, ids);
+    }
+  }
+
   /** Records that all rows need values for the postponed columns, if there are any. */
   void allWritten() throws SQLException {
     if (isAnyLate) {

@@ -341,6 +341,12 @@ public final class HistoryTable implements RelatedRows {
     }
   }
 
+  /** Updates the current states of these rows, whose columns have changed without a new state. */
+  void refresh(List<String> ids) throws SQLException {
+    fields.rewritten(ids);
+    ManyIds.update(connection, refreshColumnsSql() + " AND past.id IN", ids);
+  }
+
   @Override
   public void removed(String version) throws SQLException {
     atTime(endDeletedStates(dialect.columnValues().time(), ROW_BY_ROW), version);

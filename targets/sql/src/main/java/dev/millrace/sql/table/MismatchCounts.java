@@ -67,6 +67,11 @@ public final class MismatchCounts {
     pending.add(new Pending(namespace, () -> counts.forget(namespace)));
   }
 
+  /** Resets the count of a field whose column has got another type. */
+  public void retyped(Namespace namespace, String path) {
+    pending.add(new Pending(namespace, () -> counts.forget(namespace, path)));
+  }
+
   public void renamed(Namespace from, Namespace to) {
     pending.add(new Pending(from, () -> counts.rename(from, to)));
   }

@@ -114,7 +114,8 @@ public record PostponedMessages(Dialect dialect, String table) {
         .finding(Finding.Level.OK);
   }
 
-  private static String names(List<FieldColumn> columns) {
+  /** Names the columns, except for those whose names look like data. */
+  public static String names(List<FieldColumn> columns) {
     return ColumnWarnings.names(
         columns.stream()
             .map(it ->

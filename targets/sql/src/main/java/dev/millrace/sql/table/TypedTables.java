@@ -151,11 +151,16 @@ public final class TypedTables {
   public List<String> ownColumns(String table) throws SQLException {
     List<String> own = new ArrayList<>(List.of(TableShape.CHANGED_AT, TableShape.MISMATCHES));
     declaredColumns.addedByMillrace(table).forEach(it -> own.add(it.name()));
+    own.addAll(catalog.namesDuringRetypes(table));
     return own;
   }
 
   public DeclaredColumns declaredColumns() {
     return declaredColumns;
+  }
+
+  public TypeWatch typeWatch() {
+    return review.typeWatch();
   }
 
   public TenantColumns tenants() {
@@ -337,6 +342,7 @@ public final class TypedTables {
     new PrivateColumns(dialect, connection, declared.privatePaths(namespace))
         .swept(table, review.storesRest(), warnings);
     recovery.swept(table.name());
+    review.typeWatch().swept(namespace, table.name());
   }
 
   /** Checks a collection's tables against changed settings, and requests a snapshot if needed. */
@@ -529,6 +535,22 @@ public final class TypedTables {
     history(namespace, shape).replaced(version);
   }
 
+  /**
+   * Copies the columns of these rows to their current states, if the table has a current history.
+   */
+  public void refreshHistory(Namespace namespace, TableShape shape, List<String> ids)
+      throws SQLException {
+    if (hasHistory(namespace)
+        && new RelatedTables(dialect, connection)
+            .of(shape.name(), RelatedTables.HISTORY)
+            .filter(RelatedTables.Related::isCurrent)
+            .isPresent()) {
+      HistoryTable history = history(namespace, shape);
+      history.catchUp();
+      history.refresh(ids);
+    }
+  }
+
   private HistoryTable history(Namespace namespace, TableShape shape) throws SQLException {
     return new HistoryTable(
         connection, dialect, namespace, rules(namespace), shape, names, review, skipped);
@@ -551,5 +573,6 @@ public final class TypedTables {
   public void dropped(Namespace namespace) {
     askedForImages.remove(namespace);
     planner.dropped(namespace);
+    review.typeWatch().rewritten(namespace);
   }
 }

@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
@@ -44,9 +45,8 @@ final class SqliteAttachments {
   /** Matches {@code main.} before a table's name. A closing quote can follow {@code main}. */
   private static final String OPTIONAL_SCHEMA = "(?:main[\"'`\\]]?\\s*\\.)?";
 
-  /** Matches the column's name, and a star that selects all columns. */
-  private static final Pattern DOCUMENT =
-      Pattern.compile("\\bdocument\\b|(?:select|distinct|[,.])\\s*\\*");
+  /** Matches a star that selects all columns. */
+  private static final String ALL_COLUMNS = "(?:select|distinct|[,.])\\s*\\*";
 
   /**
    * SQLite does not show a column's expression, so all count if the table's SQL names {@code
@@ -56,6 +56,14 @@ final class SqliteAttachments {
       """
       SELECT 'column ' || c.name FROM sqlite_schema s, pragma_table_xinfo(s.name) c
       WHERE s.name = ? COLLATE NOCASE AND s.sql LIKE '%(%DOCUMENT%DOCUMENT%' AND c.hidden > 1
+      """;
+
+  /** SQLite shows neither what a trigger changes, nor from which columns another is generated. */
+  private static final String TRIGGERS_AND_COLUMNS =
+      """
+      SELECT 'trigger ' || name FROM sqlite_schema WHERE type = 'trigger' AND tbl_name = ?1 COLLATE NOCASE
+      UNION ALL
+      SELECT 'generated column ' || name FROM pragma_table_xinfo(?1) WHERE hidden > 1
       """;
 
   private SqliteAttachments() {}
@@ -98,19 +106,38 @@ final class SqliteAttachments {
 
   /** Describes the attachments whose SQL may read the column {@code document}. */
   static List<String> documentReaders(Connection connection, String table) throws SQLException {
+    List<String> found = readers(connection, table, "document");
+    found.addAll(Queries.texts(connection, GENERATED_COLUMNS, table));
+    return found;
+  }
+
+  /** Describes the attachments that may read a column, and those that an update of it would run. */
+  static List<String> columnUsers(Connection connection, String table, String column)
+      throws SQLException {
+    Set<String> found = new TreeSet<>(readers(connection, table, column));
+    found.removeAll(indexes(connection, table));
+    found.addAll(Queries.texts(connection, TRIGGERS_AND_COLUMNS, table));
+    return new ArrayList<>(found);
+  }
+
+  private static List<String> readers(Connection connection, String table, String column)
+      throws SQLException {
     Pattern named = mentionOf(table);
+    Pattern reading =
+        Pattern.compile(
+            "(?<!\\w)%s(?!\\w)|%s"
+                .formatted(Pattern.quote(lower(column).replace("\"", "\"\"")), ALL_COLUMNS));
     List<String> found = new ArrayList<>();
     Queries.select(
         connection,
         OBJECTS,
         row -> {
           String sql = lower(row.getString(4));
-          if ((row.getBoolean(3) || named.matcher(sql).find()) && DOCUMENT.matcher(sql).find()) {
+          if ((row.getBoolean(3) || named.matcher(sql).find()) && reading.matcher(sql).find()) {
             found.add(row.getString(1) + " " + row.getString(2));
           }
         },
         table);
-    found.addAll(Queries.texts(connection, GENERATED_COLUMNS, table));
     return found;
   }
 

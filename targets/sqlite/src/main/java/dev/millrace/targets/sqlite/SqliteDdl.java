@@ -56,7 +56,7 @@ final class SqliteDdl implements SqlDdl {
   public List<String> changeColumnTypesSql(
       Connection connection, String table, Map<FieldColumn, FieldColumn> columns)
       throws SQLException {
-    return SqliteRetyping.statements(connection, table, columns);
+    return SqliteRetyping.emptying(connection, table, columns);
   }
 
   @Override

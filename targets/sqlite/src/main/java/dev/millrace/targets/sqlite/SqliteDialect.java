@@ -8,6 +8,7 @@ import dev.millrace.sql.database.SqlDml;
 import dev.millrace.sql.database.SqlErrors;
 import dev.millrace.sql.database.SqlLocks;
 import dev.millrace.sql.database.SqlMetadata;
+import dev.millrace.sql.database.SqlRetyping;
 import java.util.List;
 import java.util.Locale;
 
@@ -42,6 +43,11 @@ enum SqliteDialect implements Dialect {
   @Override
   public SqlErrors errors() {
     return new SqliteErrors();
+  }
+
+  @Override
+  public SqlRetyping retyping() {
+    return new SqliteRetyping();
   }
 
   @Override

@@ -17,7 +17,6 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
-import java.util.Map;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.bson.BsonDocument;
 
@@ -52,7 +51,7 @@ record SqliteFolder(Path folder) implements FreshDatabase {
         .parts()
         .upgrades()
         .orElseThrow()
-        .open(pipeline, Map.of());
+        .open(pipeline, tables.columns().rules().retyped());
   }
 
   @Override

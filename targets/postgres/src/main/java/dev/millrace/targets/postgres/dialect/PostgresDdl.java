@@ -71,8 +71,8 @@ record PostgresDdl(PostgresDialect dialect) implements SqlDdl {
 
   /**
    * Returns the {@code USING} expression for changing a column's type. It converts the existing
-   * values if the new type accepts them, and is NULL otherwise. The converted values serve readers
-   * and NOT NULL constraints until a snapshot has written the rows again.
+   * values if the new type accepts them, and is NULL otherwise. The converted values satisfy a NOT
+   * NULL constraint until the rows are filled.
    */
   private String converted(FieldColumn column, FieldColumn next) {
     ColumnType type = next.type();

@@ -9,6 +9,7 @@ import dev.millrace.sql.database.SqlDml;
 import dev.millrace.sql.database.SqlErrors;
 import dev.millrace.sql.database.SqlLocks;
 import dev.millrace.sql.database.SqlMetadata;
+import dev.millrace.sql.database.SqlRetyping;
 import dev.millrace.sql.state.RecordTables;
 import dev.millrace.table.RowKey;
 import dev.millrace.targets.postgres.rows.Identifiers;
@@ -85,6 +86,11 @@ public record PostgresDialect(String schema, String recordsSchema, ServerEncodin
   @Override
   public SqlErrors errors() {
     return new PostgresErrors(this);
+  }
+
+  @Override
+  public SqlRetyping retyping() {
+    return new PostgresRetyping(this);
   }
 
   @Override

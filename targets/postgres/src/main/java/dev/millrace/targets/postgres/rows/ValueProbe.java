@@ -58,10 +58,11 @@ public record ValueProbe(Connection connection) {
     try {
       Queries.select(connection, sql, _ -> {}, parameters.all());
     } catch (SQLException e) {
-      switch (PostgresFailures.classify(e)) {
-        case DOCUMENT, DUPLICATE, TABLE, UNKNOWN -> error = Optional.of(e);
-        case TIME_LIMIT, LOCK, PASSING, DATABASE -> throw e;
-      }
+      error =
+          switch (PostgresFailures.classify(e)) {
+            case DOCUMENT, DUPLICATE, TABLE, UNKNOWN -> Optional.of(e);
+            case TIME_LIMIT, LOCK, PASSING, DATABASE -> throw e;
+          };
       Queries.execute(connection, "ROLLBACK TO millrace_probe");
     }
     Queries.execute(connection, "RELEASE millrace_probe");

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Resolves the names of PostgreSQL's types in the setting {@code types}. */
 public final class NamedTypes {
@@ -25,7 +26,7 @@ public final class NamedTypes {
   /** Only this form reaches a statement: a name, perhaps with a schema, modifiers and brackets. */
   private static final Pattern TYPE =
       Pattern.compile(
-          "(?i)(?<schema>%1$s\\.)?(?<name>%1$s)(?: precision| varying)?(?: ?\\([\\w, ]+\\))?(?: with(?:out)? time zone)?(?:\\[])*"
+          "(?i)(?<schema>%1$s\\.)?(?<name>%1$s)(?: precision| varying)?(?: ?\\((?<modifiers>[\\w, ]+)\\))?(?: with(?:out)? time zone)?(?:\\[])*"
               .formatted(NAME));
 
   /** The extension that defines each type. */
@@ -85,7 +86,9 @@ public final class NamedTypes {
     }
     try {
       for (String spelling : spellings) {
-        Optional<Conversion> conversion = TypeCatalog.conversion(connection, spelling);
+        Optional<Conversion> conversion =
+            TypeCatalog.conversion(
+                connection, spelling, modifier(connection, spelling, parts.group("modifiers")));
         if (conversion.isPresent()) {
           return new UserType(spelling, conversion.get());
         }
@@ -112,6 +115,29 @@ public final class NamedTypes {
                     .orElse(
                         "Create the type, write it with its schema, or choose "
                             + ColumnType.EXPECTED)));
+  }
+
+  /**
+   * Returns the number into which the type's own function packs these modifiers; -1 for none. The
+   * function for intervals expects other arguments than SQL has, and no conversion needs its
+   * result.
+   */
+  private static int modifier(Connection connection, String type, @Nullable String modifiers)
+      throws SQLException {
+    List<String> function =
+        modifiers == null
+            ? List.of()
+            : Queries.texts(
+                connection,
+                "SELECT typmodin::text FROM pg_type WHERE oid = to_regtype(?) AND typmodin::oid NOT IN (0, 'intervaltypmodin'::regproc)",
+                type);
+    return function.isEmpty()
+        ? -1
+        : Integer.parseInt(
+            Queries.texts(
+                    connection,
+                    "SELECT %s('{%s}'::cstring[])".formatted(function.getFirst(), modifiers))
+                .getFirst());
   }
 
   /** Whether both name one type with the same modifiers, as {@code int4} and {@code integer} do. */

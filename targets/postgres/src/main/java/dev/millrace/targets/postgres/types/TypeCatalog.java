@@ -25,7 +25,7 @@ public final class TypeCatalog {
    */
   private static final String DESCRIBE =
       """
-      WITH RECURSIVE given (position, name, type, modifier, is_writable, is_not_null, default_sql) AS (%s),
+      WITH RECURSIVE given (position, name, type, modifier, is_writable, is_not_null, default_sql) AS (GIVEN),
       chain AS (
         SELECT position, type, modifier, 0 AS arrays, is_not_null, default_sql, 0 AS step FROM given
         UNION ALL
@@ -102,15 +102,17 @@ public final class TypeCatalog {
       """
           .formatted(SETS_THE_TIME);
 
-  private static final String ONE_TYPE =
-      "SELECT 1, ''::text, to_regtype(?)::oid, -1, true, false, NULL::text COLLATE \"C\"";
-
   /** Matches the literals of an expression as the server prints it, and the casts between them. */
   private static final Pattern CONSTANT =
       Pattern.compile(
           "(?:'(?:[^']|'')*+'|::(?:\"[^\"]*+\"|[\\w. ])++|\\b(?:ARRAY|true|false|NULL)\\b|[-\\d.,()\\[\\] ])++");
 
   private TypeCatalog() {}
+
+  private static String oneType(int modifier) {
+    return "SELECT 1, ''::text, to_regtype(?)::oid, %s, true, false, NULL::text COLLATE \"C\""
+        .formatted(modifier);
+  }
 
   /**
    * @param table quoted, with its schema
@@ -131,11 +133,10 @@ public final class TypeCatalog {
     return Queries.texts(connection, REVISION, table).getFirst();
   }
 
-  /**
-   * Returns the conversion to a type, whatever its modifier is; empty if the type does not exist.
-   */
-  static Optional<Conversion> conversion(Connection connection, String type) throws SQLException {
-    return describe(connection, ONE_TYPE, type).stream()
+  /** Returns the conversion to a type with this modifier; empty if the type does not exist. */
+  static Optional<Conversion> conversion(Connection connection, String type, int modifier)
+      throws SQLException {
+    return describe(connection, oneType(modifier), type).stream()
         .findFirst()
         .map(ColumnDefinition::conversion);
   }
@@ -147,7 +148,10 @@ public final class TypeCatalog {
       Connection connection, String given, String parameter) throws SQLException {
     List<Described> described = new ArrayList<>();
     Queries.select(
-        connection, DESCRIBE.formatted(given), row -> described.add(Described.of(row)), parameter);
+        connection,
+        DESCRIBE.replace("GIVEN", given),
+        row -> described.add(Described.of(row)),
+        parameter);
     List<ColumnDefinition> definitions = new ArrayList<>();
     for (Described each : described) {
       String container = each.container();
