@@ -297,7 +297,9 @@ public abstract class RestCases extends ColumnFixture {
     deliver(source.delete(ORDERS, new BsonString("a")));
     close();
     upgradeDespiteLosses(rest("soft_deletes: true, types: {note: 'number'}"));
-    assertDocuments("orders", ORDER);
+
+    assertDocuments("orders", "{note: 'x'}");
+    assertThat(lines("SELECT total FROM orders")).containsExactly("5.5");
   }
 
   @Test
