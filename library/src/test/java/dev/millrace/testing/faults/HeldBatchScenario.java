@@ -173,6 +173,7 @@ final class HeldBatchScenario implements AutoCloseable {
     supervisor.deadLetters();
     supervisor.missingValues();
     supervisor.postponedChanges();
+    supervisor.typeNotices();
     try (Probe probe = target.target().probe()) {
       probe.answers();
     }

@@ -370,6 +370,27 @@ class VerdictTest {
     awaitVerdict(WELL, "");
   }
 
+  @Test
+  void aFinishedMigrationEndsEveryCountOfItsMissingValues() throws IOException {
+    begin("audit: {interval: 1s, repair: false},", "");
+    IntStream.range(1, 10).forEach(it -> setTotal(it, "EUR " + it));
+    awaitVerdict(NEEDS_YOU, "queries miss 9 values");
+    assertThat(health().advice())
+        .contains("`millrace tables upgrade --retype %s.orders.total`".formatted(database))
+        .doesNotContain("`millrace stop`");
+    run("verify");
+
+    setTotal(0, "EUR 0");
+    awaitVerdict(WELL, "");
+    assertThat(info().columnTypes())
+        .extracting(it -> it.field() + " " + it.state())
+        .containsExactly("total changed");
+
+    restartProcess();
+    awaitVerdict(WELL, "");
+    assertThat(info().columnTypes()).hasSize(1);
+  }
+
   @ParameterizedTest
   @EnumSource
   void anOutageIsNeverWell(Outage outage) throws IOException {
