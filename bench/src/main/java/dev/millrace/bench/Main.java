@@ -17,6 +17,7 @@ import dev.millrace.bench.benchmarks.TapBench;
 import dev.millrace.bench.crate.CrateBench;
 import dev.millrace.bench.iceberg.IcebergBench;
 import dev.millrace.bench.postgres.PostgresBench;
+import dev.millrace.bench.postgres.RetypeBench;
 import dev.millrace.bench.postgres.SteadyBench;
 import dev.millrace.bench.rounds.Child;
 import dev.millrace.bench.search.SearchBench;
@@ -60,6 +61,7 @@ public final class Main {
         case "iceberg" -> measure(IcebergBench::main, args);
         case "postgres" -> measure(PostgresBench::main, args);
         case "steady" -> measure(SteadyBench::main, args);
+        case "retype" -> measure(RetypeBench::main, args);
         case "sql" -> measure(SqlBench::main, args);
         // Called by repro/session-timeout.
         case "session-timeout" -> SessionTimeout.main(rest(args));
@@ -86,6 +88,7 @@ public final class Main {
                   IcebergBench.USAGE,
                   PostgresBench.USAGE,
                   SteadyBench.USAGE,
+                  RetypeBench.USAGE,
                   SqlBench.usage(),
                   KafkaBench.USAGE,
                   TapBench.USAGE,

@@ -167,6 +167,22 @@ public abstract class RetypeCases extends RetypeFixture {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"'%s'|%s|number", "'1970-01-01T00:00:0%s.000Z'|{$date: %s000}|timestamp"})
+  void followsAGradualMigrationWithoutAReview(String forms) {
+    String[] form = forms.split("\\|");
+    start("{}");
+    writeValues(form[0].formatted(1), form[0].formatted(2));
+    write("{_id: 0, f: %s}".formatted(form[1].formatted(1)));
+    workUntil(() -> !notices().isEmpty());
+    assertThat(type()).isEqualTo("text");
+
+    write("{_id: 1, f: %s}".formatted(form[1].formatted(2)));
+
+    workUntil(() -> type().equals(form[2]) && postponed().isEmpty());
+    assertThat(notices()).singleElement().isInstanceOf(TypeNotice.Changed.class);
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"types", "validator", "command", "view", "index", "declared"})
   void keepsATypeThatAUserHasChosenOrBuiltOn(String reason) {
     if (reason.equals("declared")) {

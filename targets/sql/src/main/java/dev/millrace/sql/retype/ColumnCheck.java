@@ -40,14 +40,36 @@ final class ColumnCheck {
   private IdWalk walk;
   private boolean isPermissionChecked;
   private @Nullable CompletableFuture<Optional<Set<ColumnType>>> inSource;
-  private @Nullable String lastId;
-  private TypeEvidence.Conclusion conclusion = new TypeEvidence.Stays();
+  private @Nullable String refutingId;
+  private final Result before;
+  private Result result = Result.NONE;
+
+  /** Whether MongoDB must show other types than last time, before the rows are read again. */
+  private boolean awaitsOtherTypes;
 
   /**
-   * @param first the {@link #lastId} of the check before. That row usually ends this one too
+   * A conclusion, and what spares the next check most of its work.
+   *
+   * @param refutingId a row that has spoken against a new type. It usually still does
+   * @param unconfirming the types in MongoDB, if no row has spoken against a new type
    */
-  ColumnCheck(StoredColumn stored, @Nullable String first) {
-    this.walk = IdWalk.from(first);
+  record Result(
+      TypeEvidence.Conclusion conclusion,
+      @Nullable String refutingId,
+      Optional<Set<ColumnType>> unconfirming) {
+    static final Result NONE = new Result(new TypeEvidence.Stays(), null, Optional.empty());
+
+    Optional<ColumnType> betterType() {
+      return conclusion instanceof TypeEvidence.Misleads(ColumnType type)
+          ? Optional.of(type)
+          : Optional.empty();
+    }
+  }
+
+  ColumnCheck(StoredColumn stored, Result before) {
+    this.before = before;
+    this.walk = IdWalk.from(before.refutingId());
+    this.awaitsOtherTypes = before.unconfirming().isPresent();
     for (ColumnType type : ColumnType.values()) {
       converters.put(
           type,
@@ -70,12 +92,12 @@ final class ColumnCheck {
         && TypeWatch.isOwnChoice(stored.column(), stored.rules(), stored.path());
   }
 
-  /** The {@link #conclusion} is known when this returns {@code RESTS}. */
+  /** The {@link #result} is known when this returns {@code RESTS}. */
   Progress step(StoredColumn stored, TypeNote note) throws SQLException {
-    if (!walk.isAtEnd()) {
+    if (!walk.isAtEnd() && !awaitsOtherTypes) {
       return readPage(stored, note);
     }
-    if (!evidence.hasValues()) {
+    if (walk.isAtEnd() && !evidence.hasValues()) {
       return Progress.RESTS;
     }
     if (inSource == null) {
@@ -85,7 +107,20 @@ final class ColumnCheck {
     if (!inSource.isDone()) {
       return Progress.WAITS;
     }
-    conclusion = evidence.conclusion(inSource.join().orElseGet(() -> typesInSample(stored)));
+    Set<ColumnType> types = inSource.join().orElseGet(() -> typesInSample(stored));
+    if (awaitsOtherTypes) {
+      awaitsOtherTypes = false;
+      result = before;
+      return before.unconfirming().equals(Optional.of(types)) ? Progress.RESTS : Progress.CONTINUES;
+    }
+    // A single type can be unconfirmed because of a row, such as a soft-deleted one, which can
+    // change.
+    boolean isUnconfirmed = evidence.mayFollow() && types.size() > 1;
+    result =
+        new Result(
+            evidence.conclusion(types),
+            refutingId,
+            Optional.of(types).filter(any -> isUnconfirmed));
     return Progress.RESTS;
   }
 
@@ -93,8 +128,10 @@ final class ColumnCheck {
     StoredValues.Page page = new StoredValues(stored).read(walk.page(stored));
     for (StoredValue value : page.values()) {
       evidence.add(value);
-      if (evidence.isSettled()) {
-        lastId = value.id();
+      if (evidence.isSettled() || (refutingId == null && !evidence.mayFollow())) {
+        refutingId = value.id();
+      }
+      if (isDecided()) {
         return Progress.RESTS;
       }
     }
@@ -107,7 +144,19 @@ final class ColumnCheck {
       evidence.excludeFollowing();
     }
     isPermissionChecked = true;
-    return evidence.isSettled() ? Progress.RESTS : Progress.CONTINUES;
+    return isDecided() ? Progress.RESTS : Progress.CONTINUES;
+  }
+
+  /** A column that was found to mislead counts as that until its rows show otherwise. */
+  private boolean isDecided() {
+    boolean isDecided =
+        evidence.isSettled() || (!evidence.mayFollow() && before.betterType().isPresent());
+    result =
+        new Result(
+            isDecided && !evidence.isSettled() ? before.conclusion() : new TypeEvidence.Stays(),
+            refutingId,
+            Optional.empty());
+    return isDecided;
   }
 
   private static boolean hasValidator(StoredColumn stored) {
@@ -157,12 +206,7 @@ final class ColumnCheck {
     }
   }
 
-  TypeEvidence.Conclusion conclusion() {
-    return conclusion;
-  }
-
-  /** The id of the row that has ended the check; null if none has. */
-  @Nullable String lastId() {
-    return lastId;
+  Result result() {
+    return result;
   }
 }

@@ -49,8 +49,8 @@ final class ColumnTask {
 
   private @Nullable ColumnRetype retype;
   private @Nullable ColumnCheck check;
-  private @Nullable String lastCheckedId;
-  private Optional<ColumnType> betterType = Optional.empty();
+  private boolean isReviewDue;
+  private ColumnCheck.Result checked = ColumnCheck.Result.NONE;
 
   /**
    * What the last committed step has found; empty for another pipeline's column, or a dropped one.
@@ -174,7 +174,7 @@ final class ColumnTask {
 
   private ColumnRetype retype() {
     check = null;
-    betterType = Optional.empty();
+    checked = ColumnCheck.Result.NONE;
     if (retype == null) {
       retype = new ColumnRetype(tables, key, writes, clock);
     }
@@ -186,22 +186,20 @@ final class ColumnTask {
     retype = null;
     if (access != Access.RETYPE_AND_CHECK || !ColumnCheck.appliesTo(stored, note)) {
       check = null;
-      betterType = Optional.empty();
+      checked = ColumnCheck.Result.NONE;
       return new ColumnRetype.Step(note, Progress.RESTS);
     }
     ColumnCheck running =
-        Objects.requireNonNullElseGet(check, () -> new ColumnCheck(stored, lastCheckedId));
+        Objects.requireNonNullElseGet(
+            check, () -> new ColumnCheck(stored, isReviewDue ? ColumnCheck.Result.NONE : checked));
     Progress progress = running.step(stored, note);
     check = progress == Progress.RESTS ? null : running;
     if (progress != Progress.RESTS) {
       return new ColumnRetype.Step(note, progress);
     }
-    lastCheckedId = running.lastId();
-    betterType =
-        running.conclusion() instanceof TypeEvidence.Misleads(ColumnType type)
-            ? Optional.of(type)
-            : Optional.empty();
-    return running.conclusion() instanceof TypeEvidence.Follows(ColumnType type)
+    checked = running.result();
+    isReviewDue = false;
+    return checked.conclusion() instanceof TypeEvidence.Follows(ColumnType type)
         ? new ColumnRetype.Step(
             note.beginning(
                 new Retype(
@@ -247,8 +245,9 @@ final class ColumnTask {
     if (!note.failure().isEmpty() && step.before().failure().isEmpty()) {
       step.messages().abandoned(note.failure()).in(database.name()).log(ColumnTask.class);
     }
-    betterType.ifPresent(
-        it -> tables.parts().warnings().add(step.messages().misleading(it).finding()));
+    checked
+        .betterType()
+        .ifPresent(it -> tables.parts().warnings().add(step.messages().misleading(it).finding()));
   }
 
   boolean isRetyping() {
@@ -268,6 +267,7 @@ final class ColumnTask {
   /** Makes the next check begin from scratch, because its evidence so far may be outdated. */
   void restartCheck() {
     check = null;
+    isReviewDue = true;
   }
 
   Optional<Namespace> collection() {
@@ -276,6 +276,11 @@ final class ColumnTask {
 
   String field() {
     return key.field();
+  }
+
+  /** Whether the last check has ended at a row, from which the next one continues. */
+  boolean hasRefutingRow() {
+    return checked.refutingId() != null;
   }
 
   /** See {@link ColumnRetype#obstacle}. */
@@ -308,10 +313,14 @@ final class ColumnTask {
                       messages.path(),
                       change.time(),
                       messages.changed(change).finding(Finding.Level.OK))));
-      betterType.ifPresent(type ->
-          notices.add(
-              new TypeNotice.Needed(
-                  messages.collection(), messages.path(), messages.misleading(type).finding())));
+      checked
+          .betterType()
+          .ifPresent(type ->
+              notices.add(
+                  new TypeNotice.Needed(
+                      messages.collection(),
+                      messages.path(),
+                      messages.misleading(type).finding())));
     });
     return notices;
   }

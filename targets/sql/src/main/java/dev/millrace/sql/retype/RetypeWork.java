@@ -49,6 +49,9 @@ public final class RetypeWork {
   /** A check that has not led to a retype is followed by a rest of this many times its length. */
   private static final int REST_FACTOR = 20;
 
+  /** The same, if the next check need not repeat its work. It may follow a running migration. */
+  private static final int REST_FACTOR_AT_ROW = 3;
+
   private static final Duration CHANGES_ARE_SHOWN = Duration.ofDays(1);
 
   private final ColumnTask.Context context;
@@ -277,7 +280,11 @@ public final class RetypeWork {
     it.awaitsRows = it.task.collection().filter(name -> !now.hasAllRows(name)).isPresent();
     it.isActive = !it.awaitsRows && it.task.takeWrites();
     if (!it.awaitsRows) {
-      it.dueNanos += Math.max(it.restNanos, REST_FACTOR * (it.dueNanos - it.beganNanos));
+      it.dueNanos +=
+          Math.max(
+              it.restNanos,
+              (it.task.hasRefutingRow() ? REST_FACTOR_AT_ROW : REST_FACTOR)
+                  * (it.dueNanos - it.beganNanos));
       it.restNanos = Math.min(LONGEST_REST_NANOS, 2 * it.restNanos);
     }
   }

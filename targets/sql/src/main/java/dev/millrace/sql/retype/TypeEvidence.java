@@ -102,6 +102,11 @@ final class TypeEvidence {
     return possible.isEmpty() && better.isEmpty();
   }
 
+  /** Whether the values so far can all have one other type. */
+  boolean mayFollow() {
+    return !possible.isEmpty();
+  }
+
   boolean hasValues() {
     return values > 0;
   }
@@ -123,14 +128,14 @@ final class TypeEvidence {
     if (hasPlaceholders && types.size() > 1) {
       types.remove(ColumnType.TEXT);
     }
-    if (hasValues() && types.size() == 1 && mayFollow(types.iterator().next())) {
+    if (hasValues() && types.size() == 1 && follows(types.iterator().next())) {
       return new Follows(types.iterator().next());
     }
     types.retainAll(better);
     return hasValues() && !types.isEmpty() ? new Misleads(types.iterator().next()) : new Stays();
   }
 
-  private boolean mayFollow(ColumnType type) {
+  private boolean follows(ColumnType type) {
     // A JSON column holds every text, so it lacks none that could prove the need.
     boolean needsProof = type == ColumnType.TEXT && own != ColumnType.JSON;
     return possible.contains(type)
