@@ -102,8 +102,8 @@ final class PipelineHealth {
             this::rowsThatVerifyFound,
             this::sharedIds,
             this::deadLetters,
-            this::missingValues,
             this::valuesAsText,
+            this::missingValues,
             this::failingAudit);
     if (ofTarget.isPresent()) {
       return ofState.map(it -> both(ofTarget.get(), it)).orElse(ofTarget.get());
@@ -374,9 +374,7 @@ final class PipelineHealth {
         pipeline.verified().collections().values().stream()
             .anyMatch(it -> !it.missingValues().isEmpty());
     return new RetypeAdvice(pipeline, field.collection()).forMissing(field.cause().in(field.path()))
-        + (isOfVerify
-            ? " After you have corrected documents, `millrace verify` counts again."
-            : "");
+        + (isOfVerify ? " To count them again, run `millrace verify`." : "");
   }
 
   private Optional<HealthInfo> valuesAsText() {

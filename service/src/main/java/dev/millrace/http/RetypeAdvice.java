@@ -10,18 +10,21 @@ import dev.millrace.table.MissingValues;
 
 /** The advice of a verdict about one column. */
 record RetypeAdvice(PipelineHandle pipeline, Namespace collection) {
+  private static final String ACCEPT_TEXT =
+      " To accept numbers in a text column, give the field the type text in the setting `types`.";
+
   /** For a field that lacks values. Only one of the causes is cured by a retype. */
   String forMissing(MissingField field) {
     return field.cause() == MissingField.Cause.OTHER_TYPE
         ? "If the field has a new type, %s. If its types are mixed, add =text or =json to its name."
-            .formatted(steps(field.path()))
+                .formatted(steps(field.path()))
+            + ACCEPT_TEXT
         : ColumnAdvice.phrase(collection, field) + ".";
   }
 
   /** For a {@link TypeNotice.Needed}. */
   String forText(String field) {
-    return "To give the column the type of its values, %s. To keep the text, add =text to the field's name."
-        .formatted(steps(field));
+    return "To give the column the type of its values, %s.".formatted(steps(field)) + ACCEPT_TEXT;
   }
 
   private String steps(String field) {

@@ -1,9 +1,11 @@
 package dev.millrace.cli.copy;
 
 import dev.millrace.cli.common.NoticePrinter;
+import dev.millrace.internal.log.Phrase;
 import dev.millrace.internal.log.Remark;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.sink.parts.TypeNotice;
+import dev.millrace.table.ColumnAdvice;
 import java.io.PrintStream;
 import java.time.Instant;
 import java.util.List;
@@ -23,9 +25,13 @@ record CopiedTypes(List<TypeNotice> notices) {
     return notices.stream().anyMatch(TypeNotice.Needed.class::isInstance);
   }
 
-  /** Removes the warnings that {@link #print} repeats. */
+  /** Removes the warnings that {@link #print} repeats, or that a retype has made untrue. */
   void removeCovered(List<Remark> warnings) {
-    notices.forEach(it -> warnings.remove(Warning.from(it.finding()).line()));
+    for (TypeNotice notice : notices) {
+
+      Phrase advice = ColumnAdvice.phrase(notice.collection(), notice.field());
+      warnings.removeIf(it -> it.advice().includes(advice));
+    }
   }
 
   void print(PrintStream out) {
