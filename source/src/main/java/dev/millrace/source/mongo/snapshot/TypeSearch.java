@@ -11,8 +11,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.bson.BsonBinary;
-import org.bson.BsonBinarySubType;
 import org.bson.BsonDocument;
 import org.bson.BsonNull;
 import org.bson.BsonString;
@@ -26,14 +24,16 @@ import org.bson.BsonValue;
 public record TypeSearch(MongoClient client, Namespace collection, BsonDocument filter) {
   private static final long LIMIT_MINUTES = 30;
 
-  /**
-   * Binary data sorts by length and subtype. So all values are UUIDs if the lowest and the highest
-   * are.
-   */
+  /** Binary data sorts by length, subtype and bytes, so only UUIDs lie between two UUIDs. */
   private static final BsonDocument GROUP =
       BsonDocument.parse(
-          "{$group: {_id: {$type: '$v'}, lowest: {$min: %1$s}, highest: {$max: %1$s}}}"
-              .formatted("{$cond: [{$eq: [{$type: '$v'}, 'binData']}, '$v', null]}"));
+          """
+          {$group: {_id: {$cond: [
+            {$and: [{$gte: ['$v', {$uuid: '00000000-0000-0000-0000-000000000000'}]},
+                    {$lte: ['$v', {$uuid: 'ffffffff-ffff-ffff-ffff-ffffffffffff'}]}]},
+            'uuid',
+            {$type: '$v'}]}}}
+          """);
 
   /**
    * See {@link dev.millrace.table.DeclaredTypes#typesOf}.
@@ -90,15 +90,9 @@ public record TypeSearch(MongoClient client, Namespace collection, BsonDocument 
       case "bool" -> List.of(ColumnType.BOOLEAN);
       case "date" -> List.of(ColumnType.TIMESTAMP);
       case "objectId" -> List.of(ColumnType.OBJECT_ID);
-      case "binData" ->
-          List.of(typeOf(group.getBinary("lowest")), typeOf(group.getBinary("highest")));
+      case "uuid" -> List.of(ColumnType.UUID);
+      case "binData" -> List.of(ColumnType.BINARY);
       default -> List.of(ColumnType.JSON);
     };
-  }
-
-  private static ColumnType typeOf(BsonBinary value) {
-    return value.getType() == BsonBinarySubType.UUID_STANDARD.getValue()
-        ? ColumnType.UUID
-        : ColumnType.BINARY;
   }
 }
