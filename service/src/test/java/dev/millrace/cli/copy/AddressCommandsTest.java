@@ -102,6 +102,8 @@ class AddressCommandsTest extends CopyFixture {
   void thePrintedCommandsRetypeAColumn() throws SQLException {
     source.getCollection("zips").insertOne(new Document("zip", 8001));
     copied("--exclude", "carts");
+    // Without the index, the column would follow by itself.
+    sql("CREATE INDEX by_zip ON zips (zip)");
     source.getCollection("zips").updateMany(new Document(), Updates.set("zip", "CH-8001"));
 
     String printed = copied("--exclude", "carts");

@@ -3,6 +3,8 @@ package dev.millrace.cli.copy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.mongodb.client.model.Filters;
+import com.mongodb.client.model.Updates;
 import dev.millrace.cli.Ran;
 import dev.millrace.cli.common.ExitCode;
 import dev.millrace.cli.run.RunningProgram;
@@ -15,6 +17,7 @@ import dev.millrace.testing.NeedsServers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -165,7 +168,7 @@ class KeptRowsCommandsTest extends CopyFixture {
   void upgradeRefusesIfThePipelineHasRunDuringItsQuestion() throws Exception {
     Path former = configure(NO_DELETES, "");
     runOnce(former);
-    Path file = configure(NO_DELETES, "collections: {users: {types: {name: json}}}");
+    Path file = configure(NO_DELETES, "collections: {users: {types: {name: number}}}");
 
     Ran ran = confirmedAfter(() -> runOnce(former), file, "tables", "upgrade");
 
@@ -180,7 +183,7 @@ class KeptRowsCommandsTest extends CopyFixture {
     Path file =
         configure(
             NO_DELETES,
-            "collections: {users: {types: {name: json}}, carts: {types: {name: json}}}");
+            "collections: {users: {types: {name: number}}, carts: {types: {name: number}}}");
 
     Ran ran = confirmedAfter(() -> sql("DROP TABLE carts"), file, "tables", "upgrade");
 
@@ -212,25 +215,49 @@ class KeptRowsCommandsTest extends CopyFixture {
         .contains("Table users keeps its types", "Nothing has changed");
   }
 
+  /** The field goes to {@code amount_}, which {@code --join} drops. */
+  private void writeBesideAnUnusedColumn(Path file) throws SQLException {
+    runOnce(file);
+    sql("ALTER TABLE users ADD COLUMN amount NUMERIC DEFAULT 0");
+    source.getCollection("users").updateMany(Filters.empty(), Updates.set("amount", 5));
+    try (RunningProgram _ = start(file)) {
+      await()
+          .ignoreExceptions()
+          .until(() -> sql("SELECT amount_ FROM users").equals(List.of("5", "5")));
+    }
+  }
+
   @Test
   void upgradeWarnsThatKeptRowsCanLoseValues() throws Exception {
-    runOnce(configure(NO_DELETES, ""));
-    String retyped = "collections: {users: {types: {name: json}}}";
+    writeBesideAnUnusedColumn(configure(NO_DELETES, ""));
+    String[] join = {"tables", "upgrade", "--join", "users.amount", "--dry-run"};
 
-    assertThat(output(0, configure(NO_DELETES, retyped), "tables", "upgrade", "--dry-run"))
-        .contains("can LOSE");
-    assertThat(output(0, configure(ALL, retyped), "tables", "upgrade", "--dry-run"))
-        .doesNotContain("can LOSE");
+    assertThat(output(0, configure(NO_DELETES, ""), join)).contains("can LOSE");
+    assertThat(output(0, configure(ALL, ""), join)).contains("amount_").doesNotContain("can LOSE");
   }
 
   @Test
   void upgradeWithoutATerminalClearsValuesOfKeptRowsOnlyWithOverwrite() throws Exception {
-    runOnce(configure(NO_DELETES, ""));
+    Path file = configure(NO_DELETES, "");
+    writeBesideAnUnusedColumn(file);
+
+    assertThat(output(2, file, "tables", "upgrade", "--join", "users.amount"))
+        .contains("can LOSE", "--overwrite");
+    assertThat(sql("SELECT amount_ FROM users")).containsExactly("5", "5");
+    assertThat(output(0, file, "tables", "upgrade", "--join", "users.amount", "--overwrite"))
+        .contains("Complete");
+  }
+
+  @Test
+  void upgradeConvertsTheValuesOfKeptRowsWithoutAQuestion() throws Exception {
+    Path former = configure(NO_DELETES, "");
+    runOnce(former);
+    source.getCollection("users").deleteOne(Filters.eq(2));
     Path file = configure(NO_DELETES, "collections: {users: {types: {name: json}}}");
 
-    assertThat(output(2, file, "tables", "upgrade")).contains("can LOSE", "--overwrite");
-    assertThat(sql("SELECT name FROM users")).containsExactlyInAnyOrder("Ada", "Linus");
-    assertThat(output(0, file, "tables", "upgrade", "--overwrite")).contains("Complete");
+    assertThat(output(0, file, "tables", "upgrade")).contains("Complete").doesNotContain("LOSE");
+
+    assertThat(sql("SELECT name FROM users")).containsExactlyInAnyOrder("\"Ada\"", "\"Linus\"");
   }
 
   @Test

@@ -9,11 +9,13 @@ import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.MissingValues;
 import dev.millrace.table.TableOptions;
+import dev.millrace.table.TableUpgrade;
 import dev.millrace.testing.SnapshotMarkers;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.bson.BsonDocument;
+import org.bson.BsonInt32;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -406,6 +408,31 @@ public abstract class DeclaredColumnCases extends ColumnFixture {
     assertThat(columns("orders")).doesNotContain("amount_");
     assertThat(warnings("COLUMN-UNUSED")).isEmpty();
     assertAllSame(settings(settings), "{_id: 1, n: 1, amount: 12.5}");
+  }
+
+  @Test
+  void namesTheRowsThatTheSnapshotAfterAJoinCannotFill() {
+    String settings = "{soft_deletes: true}";
+    writeBesideAnUnusedColumn(settings);
+    assertThat(unfilledAfterJoin(settings)).isEmpty();
+
+    open(settings(settings));
+    deliver(source.delete(ORDERS, new BsonInt32(1)));
+    assertThat(unfilledAfterJoin(settings)).containsExactly("soft-deleted rows of table orders");
+
+    open(settings(settings));
+    deliver(source.malformed(ORDERS));
+    assertThat(unfilledAfterJoin(settings))
+        .containsExactly(
+            "soft-deleted rows of table orders", "rows of table orders that have dead letters");
+  }
+
+  private List<String> unfilledAfterJoin(String settings) {
+    close();
+    try (TableUpgrade upgrade = place().upgrade(settings(settings), "orders")) {
+      assertThat(upgrade.join(List.of("orders.amount"))).isTrue();
+      return upgrade.unfilledRows();
+    }
   }
 
   @Test
