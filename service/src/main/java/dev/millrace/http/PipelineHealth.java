@@ -378,19 +378,23 @@ final class PipelineHealth {
   }
 
   private Optional<HealthInfo> valuesAsText() {
-    List<TypeNotice> needed =
-        pipeline.typeNotices().stream().filter(TypeNotice.Needed.class::isInstance).toList();
+    List<TypeNotice.Needed> needed =
+        pipeline.typeNotices().stream()
+            .filter(TypeNotice.Needed.class::isInstance)
+            .map(TypeNotice.Needed.class::cast)
+            .toList();
     return needed.stream()
         .findFirst()
         .map(it ->
             new HealthInfo(
                 NEEDS_YOU,
-                "queries compare the values of field %s of %s as text%s"
+                "queries compare the values of field %s of %s as %s%s"
                     .formatted(
                         MissingValues.shown(it.field()),
                         it.collection(),
+                        TypeNotice.Needed.word(it.comparedAs()),
                         andMore(needed.size(), "field")),
-                new RetypeAdvice(pipeline, it.collection()).forText(it.field())));
+                new RetypeAdvice(pipeline, it.collection()).forNeeded(it)));
   }
 
   private Optional<HealthInfo> failingAudit() {

@@ -4,7 +4,9 @@ import static dev.millrace.targets.TargetTraits.Flag.RETYPES_WHILE_RUNNING;
 
 import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
+import dev.millrace.sink.parts.TypeNotice;
 import dev.millrace.table.ColumnAdvice;
+import dev.millrace.table.ColumnType;
 import dev.millrace.table.FieldRules;
 import dev.millrace.table.MissingValues;
 
@@ -12,6 +14,9 @@ import dev.millrace.table.MissingValues;
 record RetypeAdvice(PipelineHandle pipeline, Namespace collection) {
   private static final String ACCEPT_TEXT =
       " To accept numbers in a text column, give the field the type text in the setting `types`.";
+
+  private static final String KEEP_JSON =
+      " To keep JSON, give the field the type json in the setting `types`.";
 
   /** For a field that lacks values. Only one of the causes is cured by a retype. */
   String forMissing(MissingField field) {
@@ -22,9 +27,9 @@ record RetypeAdvice(PipelineHandle pipeline, Namespace collection) {
         : ColumnAdvice.phrase(collection, field) + ".";
   }
 
-  /** For a {@link TypeNotice.Needed}. */
-  String forText(String field) {
-    return "To give the column the type of its values, %s.".formatted(steps(field)) + ACCEPT_TEXT;
+  String forNeeded(TypeNotice.Needed notice) {
+    return "To give the column the type of its values, %s.".formatted(steps(notice.field()))
+        + (notice.comparedAs() == ColumnType.JSON ? KEEP_JSON : ACCEPT_TEXT);
   }
 
   private String steps(String field) {

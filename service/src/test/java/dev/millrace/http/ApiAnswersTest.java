@@ -17,6 +17,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.parts.TypeNotice;
+import dev.millrace.table.ColumnType;
 import dev.millrace.testing.Patience;
 import dev.millrace.testing.Repository;
 import java.io.IOException;
@@ -55,6 +56,7 @@ class ApiAnswersTest {
           new TypeNotice.Needed(
               new Namespace("shop", "users"),
               "rank",
+              ColumnType.TEXT,
               Warning.of("MR-TEST", "column {column} sorts as text", "rank").finding()));
 
   private static final String TOKEN = "hunter2-hunter2";

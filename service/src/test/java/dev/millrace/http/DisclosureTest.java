@@ -19,6 +19,7 @@ import dev.millrace.model.Reason;
 import dev.millrace.model.Term;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.parts.TypeNotice;
+import dev.millrace.table.ColumnType;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Patience;
 import dev.millrace.verify.audit.AuditView;
@@ -159,6 +160,7 @@ class DisclosureTest {
             new TypeNotice.Needed(
                 new Namespace("shop", "users"),
                 "votes." + SECRET + "@example.org",
+                ColumnType.TEXT,
                 Finding.warning("MR-TEST", "a plugin quotes " + SECRET)));
     List<CopyView.Collection> collections = new ArrayList<>();
     for (Reason.Kind kind :

@@ -16,6 +16,7 @@ import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Reason;
 import dev.millrace.sink.parts.TypeNotice;
+import dev.millrace.table.ColumnType;
 import dev.millrace.verify.audit.AuditView;
 import java.time.Duration;
 import java.time.Instant;
@@ -95,13 +96,17 @@ class PipelineHealthTest {
     pipeline.typeNotices = List.of(new TypeNotice.Changed(ORDERS, "zip", Instant.EPOCH, text));
     assertThat(verdict()).startsWith("well");
 
-    pipeline.typeNotices = List.of(new TypeNotice.Needed(ORDERS, "total", text));
+    pipeline.typeNotices = List.of(new TypeNotice.Needed(ORDERS, "total", ColumnType.TEXT, text));
     assertThat(verdict())
         .startsWith("needs_you: queries compare the values of field total of shop.orders as text")
         .contains("`millrace tables upgrade --retype shop.orders.total`");
 
-    pipeline.typeNotices = List.of(new TypeNotice.Needed(ORDERS, "votes.ann@example.org", text));
+    pipeline.typeNotices =
+        List.of(new TypeNotice.Needed(ORDERS, "votes.ann@example.org", ColumnType.TEXT, text));
     assertThat(verdict()).contains("field votes.*", "shop.orders.FIELD").doesNotContain("ann@");
+
+    pipeline.typeNotices = List.of(new TypeNotice.Needed(ORDERS, "total", ColumnType.JSON, text));
+    assertThat(verdict()).contains("shop.orders as JSON", "type json in the setting `types`");
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.millrace.sink.parts;
 
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
+import dev.millrace.table.ColumnType;
 import java.time.Instant;
 
 /** What a user must know about the type of one column. */
@@ -19,8 +20,16 @@ public sealed interface TypeNotice {
       implements TypeNotice {}
 
   /**
-   * A text column has numbers, dates or booleans, and queries compare them as text. Millrace may
-   * not change it by itself, so the finding names the command.
+   * A text column has numbers, dates or booleans, or a JSON column has only values of one other
+   * type. Millrace may not change it by itself, so the finding names the command.
+   *
+   * @param comparedAs the column's type
    */
-  record Needed(Namespace collection, String field, Finding finding) implements TypeNotice {}
+  record Needed(Namespace collection, String field, ColumnType comparedAs, Finding finding)
+      implements TypeNotice {
+    /** How queries compare the values of a column of this type, for a sentence. */
+    public static String word(ColumnType comparedAs) {
+      return comparedAs == ColumnType.JSON ? "JSON" : "text";
+    }
+  }
 }

@@ -208,7 +208,27 @@ public abstract class RetypeCases extends RetypeFixture {
     settle();
 
     assertThat(type()).isEqualToIgnoringCase("text");
-    assertThat(notices()).hasSize(List.of("validator", "view", "index").contains(reason) ? 1 : 0);
+    assertThat(notices()).hasSize(List.of("types", "declared").contains(reason) ? 0 : 1);
+  }
+
+  @Test
+  void namesTheCommandForAJsonColumnOnceAllItsValuesHaveOneOtherType() {
+    start("{}");
+    writeValues("{a: 1}", "{a: 2}");
+    execute("CREATE VIEW report AS SELECT f FROM orders");
+    for (String other : List.of("{a: 2}", "'x'")) {
+      writeValues("9", other);
+      settle();
+      assertThat(notices()).as(other).isEmpty();
+    }
+
+    writeValues("9", "10");
+    settle();
+
+    assertThat(type()).isEqualTo("json");
+    assertThat(notices()).singleElement().isInstanceOf(TypeNotice.Needed.class);
+    assertThat(notices().getFirst().finding().message())
+        .contains("as JSON", "type number", "--retype shop.orders.f");
   }
 
   @Test

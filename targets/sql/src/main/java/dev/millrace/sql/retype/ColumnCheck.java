@@ -83,10 +83,9 @@ final class ColumnCheck {
                 value.in(Objects.requireNonNull(converters.get(type)), type).stored()[0] != null);
   }
 
-  /** Whether the column's type can follow from its values at all. */
-  static boolean appliesTo(StoredColumn stored, TypeNote note) {
-    return !note.isChosen()
-        && !stored.column().isUntyped()
+  /** Whether the column's values can call for another type, be it with a command. */
+  static boolean appliesTo(StoredColumn stored) {
+    return !stored.column().isUntyped()
         && !stored.column().isMap()
         && stored.rules().hasColumn(stored.path())
         && TypeWatch.isOwnChoice(stored.column(), stored.rules(), stored.path());
@@ -137,7 +136,8 @@ final class ColumnCheck {
     }
     walk = walk.beyond(page.ids());
     if (!isPermissionChecked
-        && (note.attempts() >= MAX_ATTEMPTS
+        && (note.isChosen()
+            || note.attempts() >= MAX_ATTEMPTS
             || hasValidator(stored)
             || (evidence.lacksNothing() && agreesWithOldestTenant(stored))
             || !stored.uses().isEmpty())) {

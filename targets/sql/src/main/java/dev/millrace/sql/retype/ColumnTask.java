@@ -184,7 +184,7 @@ final class ColumnTask {
   private ColumnRetype.Step check(StoredColumn stored, TypeNote note, Access access)
       throws SQLException {
     retype = null;
-    if (access != Access.RETYPE_AND_CHECK || !ColumnCheck.appliesTo(stored, note)) {
+    if (access != Access.RETYPE_AND_CHECK || !ColumnCheck.appliesTo(stored)) {
       check = null;
       checked = ColumnCheck.Result.NONE;
       return new ColumnRetype.Step(note, Progress.RESTS);
@@ -320,6 +320,7 @@ final class ColumnTask {
                   new TypeNotice.Needed(
                       messages.collection(),
                       messages.path(),
+                      messages.type(),
                       messages.misleading(type).finding())));
     });
     return notices;

@@ -3,6 +3,7 @@ package dev.millrace.sql.retype;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
+import dev.millrace.sink.parts.TypeNotice;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.database.ExclusiveStatements.Refusal;
 import dev.millrace.sql.state.TypeNote;
@@ -19,12 +20,18 @@ import java.util.List;
  * @param column its name, unless that looks like data
  */
 record RetypeMessages(
-    Dialect dialect, String table, String column, Namespace collection, String path) {
+    Dialect dialect,
+    String table,
+    String column,
+    ColumnType type,
+    Namespace collection,
+    String path) {
   static RetypeMessages of(StoredColumn stored) {
     return new RetypeMessages(
         stored.dialect(),
         stored.table(),
         PostponedMessages.names(List.of(stored.column())),
+        stored.column().type(),
         stored.collection(),
         stored.path());
   }
@@ -96,9 +103,10 @@ record RetypeMessages(
   Warning misleading(ColumnType better) {
     return Warning.of(
             dialect.code("MISMATCH"),
-            "queries compare the values in column {column} of table {table} as text, although its field has values of type {type}",
+            "queries compare the values in column {column} of table {table} as {}, although its field has values of type {type}",
             column,
             table,
+            TypeNotice.Needed.word(type),
             better.word())
         .advice("{}", ColumnAdvice.phrase(collection, path))
         .about(collection)

@@ -26,7 +26,7 @@ final class TypeEvidence {
   /** The other types that each live value can have had. Placeholders do not count. */
   private final Set<ColumnType> possible = EnumSet.allOf(ColumnType.class);
 
-  /** For a text column, the types of {@link #ORDERED} that hold each such value. */
+  /** For a text or JSON column, the types that hold each such value, and compare it correctly. */
   private final Set<ColumnType> better = EnumSet.noneOf(ColumnType.class);
 
   /** The types that would lose a value that the column has, in any row. */
@@ -52,7 +52,7 @@ final class TypeEvidence {
   /** All live values have this type, and the column would lose none. */
   record Follows(ColumnType type) implements Conclusion {}
 
-  /** A text column has values of this type, and no real text that would speak against it. */
+  /** A text or JSON column has values of this type, and none that would speak against it. */
   record Misleads(ColumnType type) implements Conclusion {}
 
   /**
@@ -64,6 +64,8 @@ final class TypeEvidence {
     possible.removeAll(TEXTS.contains(own) ? TEXTS : Set.of(own));
     if (TEXTS.contains(own)) {
       better.addAll(ORDERED);
+    } else if (own == ColumnType.JSON) {
+      better.addAll(possible);
     }
   }
 
@@ -74,7 +76,7 @@ final class TypeEvidence {
       lacksValues |= !value.isHeld();
       boolean hasOwnType = value.isHeld() && !TEXTS.contains(own) && value.mayBe(own);
       possible.removeIf(it -> hasOwnType || !value.mayBe(it));
-      better.removeIf(it -> !fits.test(value, it));
+      better.removeIf(it -> own == ColumnType.JSON ? !value.mayBe(it) : !fits.test(value, it));
       value.text().filter(any -> !value.isHeld()).ifPresent(this::addLacking);
     }
     hasPlaceholders |= value.isLive() && isPlaceholder;
@@ -130,6 +132,10 @@ final class TypeEvidence {
     }
     if (hasValues() && types.size() == 1 && follows(types.iterator().next())) {
       return new Follows(types.iterator().next());
+    }
+    if (own == ColumnType.JSON && types.size() > 1) {
+      // JSON is the right type for mixed values.
+      return new Stays();
     }
     types.retainAll(better);
     return hasValues() && !types.isEmpty() ? new Misleads(types.iterator().next()) : new Stays();
