@@ -83,6 +83,8 @@ class CopyCommandTest extends CopyFixture {
     source
         .getCollection("users")
         .updateMany(new Document(), new Document("$set", new Document("name", List.of("A", "B"))));
+    // Without a value of the old type, the column would get the new one.
+    source.getCollection("users").insertOne(document(3, "Grace"));
 
     assertThat(List.of(copied(), copied()))
         .allSatisfy(summary ->

@@ -388,7 +388,7 @@ class VerdictTest {
 
     restartProcess();
     awaitVerdict(WELL, "");
-    assertThat(info().columnTypes()).hasSize(1);
+    await().until(() -> info().columnTypes().size() == 1);
   }
 
   @ParameterizedTest
