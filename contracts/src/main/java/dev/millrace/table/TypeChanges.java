@@ -1,5 +1,6 @@
 package dev.millrace.table;
 
+import dev.millrace.model.Namespace;
 import java.util.List;
 
 /**
@@ -15,6 +16,19 @@ public interface TypeChanges {
 
   /** Without this call, a change fails before it would lose a value. */
   void acceptLosses();
+
+  /**
+   * Tells that each live row has a document, whose value suits the type of {@code --retype}. A
+   * value that does not is then outdated, and no loss: the pipeline will write the new one when it
+   * starts.
+   */
+  void expectOutdatedRows();
+
+  /**
+   * Tells that {@code --retype} has chosen a type for a field with values of other types. These
+   * then cause no further warning.
+   */
+  void acceptMixedValues(Namespace collection, String path);
 
   /**
    * Records that the columns of {@code --retype} keep their types, also those that have them

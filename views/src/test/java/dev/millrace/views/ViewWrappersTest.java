@@ -20,6 +20,7 @@ class ViewWrappersTest {
     Forwarding.of(DeclaredTypes.class, it -> new ViewTypes(it, () -> null))
         .declines("of", "a view has no validator")
         .declines("withFractions", "a search would compute the whole view")
+        .declines("typesOf", "a search would compute the whole view")
         .declines("geoPaths", "a view has no indexes")
         .declines("lacksPostImages", "rows are computed, and need no post-images")
         .declines("omitsDeletes", "views follow all operations")

@@ -131,7 +131,7 @@ public final class TableCodes implements CodeSection {
         new Code(
             "MR-UPGRADE-INCOMPLETE",
             Reaction.CONTINUES,
-            "`millrace tables upgrade --retype` has left its work to the running pipeline, and that has stopped.",
+            "`millrace tables upgrade` has left a retype to the running pipeline, and that has stopped.",
             "Start the pipeline, or run the command again."),
         new Code(
             "MR-ROWS-HIDDEN",

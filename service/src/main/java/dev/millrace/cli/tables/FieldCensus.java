@@ -73,6 +73,10 @@ final class FieldCensus {
     return TEXTS.containsAll(values.keySet());
   }
 
+  boolean hasOnly(ColumnType type) {
+    return type == ColumnType.TEXT ? hasOnlyText() : values.keySet().equals(Set.of(type));
+  }
+
   /** Returns the type that the values have, apart from text that reads as it, and placeholders. */
   ColumnType onlyType() {
     List<ColumnType> others = values.keySet().stream().filter(it -> it != ColumnType.TEXT).toList();

@@ -7,6 +7,7 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.CopySource;
 import dev.millrace.table.ColumnType;
+import dev.millrace.targets.TargetTraits;
 import dev.millrace.verify.FieldTypes;
 import dev.millrace.wiring.Wiring;
 import java.io.PrintStream;
@@ -21,16 +22,23 @@ import java.util.function.Function;
 final class Retyping {
   private Retyping() {}
 
-  /** Reads the named collections, and returns the types by collection and field path. */
-  static Map<Namespace, Map<String, ColumnType>> resolve(
+  /**
+   * @param types by collection and field path
+   * @param mixed the fields that have values of other types too
+   */
+  record Choices(Map<Namespace, Map<String, ColumnType>> types, List<FieldCensus> mixed) {}
+
+  /** Reads the named collections. */
+  static Choices resolve(
       List<String> arguments,
       Wiring wiring,
       PipelineConfig pipeline,
       boolean mayLackValues,
       PrintStream err) {
     Map<Namespace, Map<String, ColumnType>> types = new TreeMap<>();
+    List<FieldCensus> mixed = new ArrayList<>();
     if (arguments.isEmpty()) {
-      return types;
+      return new Choices(types, mixed);
     }
     try (CopySource source =
         wiring.changes(pipeline).copying(checkpoint(wiring, pipeline).copy().edits())) {
@@ -48,12 +56,18 @@ final class Retyping {
         err.println("%s; its column needs type %s".formatted(field.described(), type.word()));
         if (type == ColumnType.TEXT && !field.hasOnlyText()) {
           err.println(
-              "Queries will compare its other values as text. Millrace warns of that until you give the field the type text under `types` in `sink.collections`.");
+              "Queries will compare its other values as text."
+                  + (pipeline.target().traits().has(TargetTraits.Flag.RETYPES_WHILE_RUNNING)
+                      ? ""
+                      : " Millrace warns of that until you give the field the type text under `types` in `sink.collections`."));
         }
         types.computeIfAbsent(field.namespace(), any -> new TreeMap<>()).put(field.path(), type);
+        if (!field.hasOnly(type)) {
+          mixed.add(field);
+        }
       }
     }
-    return types;
+    return new Choices(types, mixed);
   }
 
   private static Checkpoint checkpoint(Wiring wiring, PipelineConfig pipeline) {

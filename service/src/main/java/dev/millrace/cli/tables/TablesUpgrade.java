@@ -93,12 +93,19 @@ final class TablesUpgrade implements Callable<Integer> {
     options.refuseForgottenSettings(config);
     PipelineConfig pipeline = ConfigFileOptions.one(config, pipelineOption.pipeline());
     Wiring wiring = new Wiring(config);
-    Map<Namespace, Map<String, ColumnType>> types =
+    Retyping.Choices choices =
         Retyping.resolve(retyped, wiring, pipeline, overwrite, console.err());
+    Map<Namespace, Map<String, ColumnType>> types = choices.types();
     Supplier<TableUpgrade> upgrades = () -> open(wiring, pipeline, types);
     try (TableUpgrade upgrade = upgrades.get();
         StoppedPipeline stopped = StoppedPipeline.open(wiring, pipeline)) {
       upgrade.typeChanges().filter(any -> overwrite).ifPresent(TypeChanges::acceptLosses);
+      upgrade
+          .typeChanges()
+          .ifPresent(it ->
+              choices
+                  .mixed()
+                  .forEach(field -> it.acceptMixedValues(field.namespace(), field.path())));
       RunningRetypes running = new RunningRetypes(wiring, pipeline, stopped.store());
       Optional<TypeChanges> beside =
           upgrade
@@ -108,6 +115,11 @@ final class TablesUpgrade implements Callable<Integer> {
                       && joined.isEmpty()
                       && running.instance().isPresent()
                       && it.leaveToPipeline());
+      // The documents can have changed since the stop. Without --overwrite, all of them suit the
+      // new type.
+      if (beside.isEmpty() && !overwrite && !pipeline.keptRows().any()) {
+        upgrade.typeChanges().ifPresent(TypeChanges::expectOutdatedRows);
+      }
       UpgradePlan plan = UpgradePlan.of(upgrade, pipeline.keptRows());
       if (dryRun) {
         show(plan, pipeline);

@@ -117,7 +117,7 @@ class CopyCommandTest extends CopyFixture {
 
   @Test
   void checkGivesItsAdviceOnceForNamesWithSpaces() {
-    for (Object value : List.of(1, 2, 3, 4, 5, 6, 7, 8, 9, "EC1A")) {
+    for (Object value : List.of(1, 2, 3, 4, 5, 6, 7, 8, 9, "unknown")) {
       source
           .getCollection("trips")
           .insertOne(

@@ -123,10 +123,7 @@ class AuditTest {
 
     opened.removeLast().close();
     orders.updateMany(Filters.empty(), Updates.set("n", true));
-    // The stopped pipeline's rows still have the numbers.
-    assertThat(retype(field).err()).contains("297 values", "--overwrite");
-    assertThat(number("SELECT count(n) FROM orders")).isEqualTo(297);
-    Ran retyped = command("tables", "upgrade", "--retype", field, "--overwrite");
+    Ran retyped = retype(field);
     assertThat(retyped.code()).as(retyped.err()).isZero();
     assertThat(retyped.err()).contains("needs type boolean").doesNotContain("again");
     start("", sink, QUICK);

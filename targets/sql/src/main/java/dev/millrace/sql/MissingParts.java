@@ -140,8 +140,8 @@ final class MissingParts {
   /** Whether a retype has yet to correct {@code _mismatches} in one of the tables. */
   boolean awaitsRetype(Connection connection, List<String> tables) throws SQLException {
     TypeNotes notes = new TypeNotes(dialect, connection);
-    for (String table : notes.exist() ? tables : List.<String>of()) {
-      if (notes.ofTable(table).stream().anyMatch(TypeNote::hasUntidyRows)) {
+    for (String table : tables) {
+      if (notes.ofTable(table).values().stream().anyMatch(TypeNote::hasUntidyRows)) {
         return true;
       }
     }

@@ -140,6 +140,9 @@ public final class SqlSink extends TableWriter implements TableConstraints, Colu
   /** Changes the types of columns between batches; empty for tables without columns for fields. */
   private volatile Optional<RetypeWork> retypes = Optional.empty();
 
+  /** Changes only after {@link #retypes} has, so that no gap appears between their notices. */
+  private volatile List<Finding> postponedNotices = List.of();
+
   private final BetweenBatches turns;
 
   /** The rules by which a batch converts documents to rows. */
@@ -230,6 +233,7 @@ public final class SqlSink extends TableWriter implements TableConstraints, Colu
     catalog = Optional.of(start.tables());
     if (!database.isTrial()) {
       postponed = Optional.of(new PostponedWork(database, start.tables(), start.layout(), turns));
+      postponedNotices = postponed.orElseThrow().notices();
       if (start.layout().hasColumns()) {
         retypes =
             Optional.of(
@@ -383,9 +387,7 @@ public final class SqlSink extends TableWriter implements TableConstraints, Colu
 
   private List<Finding> postponedChanges() {
     return Stream.concat(
-            postponed.map(PostponedWork::notices).stream(),
-            retypes.map(RetypeWork::underWay).stream())
-        .flatMap(List::stream)
+            postponedNotices.stream(), retypes.map(RetypeWork::underWay).orElse(List.of()).stream())
         .toList();
   }
 
@@ -444,6 +446,7 @@ public final class SqlSink extends TableWriter implements TableConstraints, Colu
     work.afterBatch(stored);
     retypes.ifPresent(it ->
         it.afterBatch(new RetypeWork.Situation(stored, suspended::contains, work::hasWorkFor)));
+    postponedNotices = work.notices();
   }
 
   private void reviewInherited(Checkpoint through) {

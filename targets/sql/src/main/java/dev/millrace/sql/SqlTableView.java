@@ -19,6 +19,7 @@ import dev.millrace.sql.state.SqlOwnerStore;
 import dev.millrace.sql.state.StateTable;
 import dev.millrace.sql.state.SuspendedTables;
 import dev.millrace.sql.state.TableNames;
+import dev.millrace.sql.state.TypeNotes;
 import dev.millrace.sql.table.ChildTables;
 import dev.millrace.sql.table.DocumentParts;
 import dev.millrace.sql.table.MismatchedRows;
@@ -128,7 +129,8 @@ public final class SqlTableView implements OwnedTables {
       FieldValues values,
       List<ChildTableView> children,
       MissingParts missing,
-      UnreadTextView texts) {
+      UnreadTextView texts,
+      Set<String> acceptingPaths) {
     List<MissingField> roundedNumbers(FieldValues.Fitted values, RowFields row) {
       return RoundedNumbers.in(fields.orElse(List.of()), values, row.cells(), "");
     }
@@ -138,6 +140,7 @@ public final class SqlTableView implements OwnedTables {
       return name.equals(other.name)
           && columns.equals(other.columns)
           && layout == other.layout
+          && acceptingPaths.equals(other.acceptingPaths)
           && other.fields.orElse(List.of()).containsAll(fields.orElse(List.of()))
           && children.stream().allMatch(it -> other.children.stream().anyMatch(it::isPartOf));
     }
@@ -270,6 +273,20 @@ public final class SqlTableView implements OwnedTables {
     List<String> paths =
         new ArrayList<>(ValuesAsText.paths(table.values(), row.cells(), rules, ""));
     table.children().forEach(child -> paths.addAll(child.valuesAsText(row.items(), rules)));
+    paths.removeAll(table.acceptingPaths());
+    return paths;
+  }
+
+  /**
+   * The fields for whose mixed values {@code --retype} has chosen a type, so that text is intended.
+   */
+  private Set<String> acceptingPaths(
+      Connection connection, String table, List<ChildTableView> children) throws SQLException {
+    TypeNotes notes = new TypeNotes(database.dialect(), connection);
+    Set<String> paths = new HashSet<>(notes.acceptingFields(table));
+    for (ChildTableView child : children) {
+      notes.acceptingFields(child.table()).forEach(it -> paths.add(child.path() + "." + it));
+    }
     return paths;
   }
 
@@ -631,7 +648,16 @@ public final class SqlTableView implements OwnedTables {
             documents.computeIfAbsent(layout, it -> new DocumentCells(config, it)),
             fields.orElse(List.of()));
     Found found =
-        new Found(name.get(), columns.get(), layout, fields, values, children, missing, texts);
+        new Found(
+            name.get(),
+            columns.get(),
+            layout,
+            fields,
+            values,
+            children,
+            missing,
+            texts,
+            acceptingPaths(connection, name.get(), children));
     Found before = known.get(namespace);
     if (before != null && before.isPartOf(found)) {
       return Optional.of(before);

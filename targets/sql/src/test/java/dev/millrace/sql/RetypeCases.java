@@ -166,6 +166,82 @@ public abstract class RetypeCases extends RetypeFixture {
     assertThat(type()).isEqualTo("timestamp");
   }
 
+  @Test
+  void takesNoEvidenceFromWhatIsLeftInADrainedCollection() {
+    start("{}");
+    writeAll(ColumnType.TEXT, 0, 10);
+    IntStream.range(0, 10).forEach(this::delete);
+    writeValues("4711");
+
+    start("{}");
+    settle();
+    assertThat(type()).isEqualTo("text");
+
+    writeValues("1", "2", "3", "4", "5");
+    settle();
+    assertThat(type()).isEqualTo("number");
+  }
+
+  @Test
+  void namesAJsonColumnOfNumbersThatAViewUses() {
+    start("{}");
+    writeValues("{amount: 120}", "{amount: 9.5}");
+    execute("CREATE VIEW report AS SELECT f FROM orders");
+
+    writeValues("120", "9.5");
+    settle();
+
+    assertThat(notices()).singleElement().isInstanceOf(TypeNotice.Needed.class);
+  }
+
+  @Test
+  void forgetsAStrayThatWasCorrectedUntilTheNextOne() {
+    String noted = "SELECT count(type_note) FROM millrace_columns";
+    start("{}");
+    writeValues("'41'", "'42'");
+    write("{_id: 1, f: 42}");
+    settle();
+    assertThat(lines(noted)).containsExactly("1");
+
+    write("{_id: 1, f: '42'}");
+    settle();
+    assertThat(lines(noted)).containsExactly("0");
+
+    writeValues("41", "42");
+    workUntil(() -> type().equals("number"));
+  }
+
+  @Test
+  void readsTheTextNaNAsNoNumber() {
+    start("{}");
+    writeValues("'1'", "'NaN'");
+
+    try (TableUpgrade upgrade = command("f", ColumnType.NUMBER)) {
+      upgrade.typeChanges().orElseThrow().acceptLosses();
+      carryOut(upgrade.typeChanges().orElseThrow());
+    }
+
+    assertThat(lines("SELECT sum(f) FROM orders")).containsExactly("1");
+    assertThat(missingValuesOfEqualRows()).containsExactly("f");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"1", "'1'"})
+  void countsNoMissingValuesInATextColumnThatWasChosenForMixedOnes(String first) {
+    start("{}");
+    writeValues(first, first);
+    writeValues("'1'", "2");
+
+    try (TableUpgrade upgrade = command("f", ColumnType.TEXT)) {
+      upgrade.typeChanges().orElseThrow().acceptMixedValues(ORDERS, "f");
+      carryOut(upgrade.typeChanges().orElseThrow());
+    }
+    settle();
+
+    assertThat(missingValuesOfEqualRows()).isEmpty();
+    assertThat(notices()).noneMatch(TypeNotice.Needed.class::isInstance);
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"'%s'|%s|number", "'1970-01-01T00:00:0%s.000Z'|{$date: %s000}|timestamp"})
   void followsAGradualMigrationWithoutAReview(String forms) {

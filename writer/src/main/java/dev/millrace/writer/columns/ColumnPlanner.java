@@ -255,7 +255,7 @@ public final class ColumnPlanner {
       if (chosen.contains(field.path())) {
         fields.put(field.path(), maps.contains(field.path()) ? ColumnType.JSON : field.type());
         if (field.count() > 0) {
-          found.put(field.path(), field.types());
+          found.put(field.path(), field.typesAfterReading());
         } else if (!hasDeclaredType(table, field.path())) {
           untyped.add(field.path());
         }

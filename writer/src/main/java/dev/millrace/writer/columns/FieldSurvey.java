@@ -9,6 +9,7 @@ import dev.millrace.table.internal.NullValue;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -161,6 +162,10 @@ final class FieldSurvey {
      */
     private final Map<ColumnType, Long> countsByType = new EnumMap<>(ColumnType.class);
 
+    /** The types whose columns would read each of the texts. */
+    private final Set<ColumnType> readingAllTexts =
+        EnumSet.of(ColumnType.NUMBER, ColumnType.TIMESTAMP);
+
     private boolean hasNulls;
 
     /** One of the field's doubles or decimals. */
@@ -197,6 +202,9 @@ final class FieldSurvey {
       valueCount += weight;
       if (!(cell.value() instanceof Utf8Text text && text.bytes().length == 0)) {
         countsByType.merge(cell.type(), (long) weight, Long::sum);
+        if (cell.type() == ColumnType.TEXT) {
+          readingAllTexts.removeIf(it -> !TextValues.readsAs(cell, it));
+        }
       }
       if (cell.type() == ColumnType.NUMBER && !(cell.value() instanceof Long)) {
         fraction = fraction == null ? cell.value() : fraction;
@@ -232,6 +240,15 @@ final class FieldSurvey {
 
     Set<ColumnType> types() {
       return countsByType.isEmpty() ? Set.of(type()) : countsByType.keySet();
+    }
+
+    /** As {@link #types}, without text that a column for the other values would read. */
+    Set<ColumnType> typesAfterReading() {
+      Set<ColumnType> types = EnumSet.copyOf(types());
+      if (readingAllTexts.contains(type())) {
+        types.remove(ColumnType.TEXT);
+      }
+      return types;
     }
 
     boolean isAlwaysFlattened() {

@@ -9,7 +9,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Caches a sample of each collection's documents for {@code millrace check}, which tests the target
@@ -97,6 +99,12 @@ public final class TrialSamples implements DeclaredTypes {
   @Override
   public Set<String> withFractions(Namespace namespace, Set<String> paths) {
     return source.withFractions(namespace, paths);
+  }
+
+  @Override
+  public CompletableFuture<Optional<Set<ColumnType>>> typesOf(
+      Namespace namespace, String array, String field) {
+    return source.typesOf(namespace, array, field);
   }
 
   @Override

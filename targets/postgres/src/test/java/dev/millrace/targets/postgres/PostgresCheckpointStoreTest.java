@@ -21,7 +21,7 @@ class PostgresCheckpointStoreTest extends TargetStoreContractTest {
 
   @Override
   protected void writeNewerFormat(String pipeline) {
-    new Reading(schema).execute("UPDATE millrace_state SET format = 6");
+    new Reading(schema).execute("UPDATE millrace_state SET format = 10");
   }
 
   @Override

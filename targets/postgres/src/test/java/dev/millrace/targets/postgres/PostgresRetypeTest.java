@@ -3,6 +3,7 @@ package dev.millrace.targets.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.millrace.model.Finding;
 import dev.millrace.sql.FreshDatabase;
 import dev.millrace.sql.RetypeCases;
 import dev.millrace.sql.database.Queries;
@@ -80,6 +81,23 @@ class PostgresRetypeTest extends RetypeCases {
 
     assertThat(lines("SELECT f FROM orders ORDER BY id")).containsExactly("one", "2");
     assertThat(missingValuesOfEqualRows()).isEmpty();
+  }
+
+  /** A notice of work under way would keep {@code copy} from ever giving up. */
+  @Test
+  void showsOnlyTheBlockedColumnThatACheckWaitsFor() throws SQLException {
+    start("{}");
+    writeValues("1", "2", "'x'");
+    try (Connection reader = schema.connect()) {
+      reader.setAutoCommit(false);
+      Queries.execute(reader, "LOCK TABLE orders IN ACCESS SHARE MODE");
+      write("{_id: 3, added: 1}");
+
+      sink.parts().retyping().orElseThrow().reviewTypes();
+
+      workUntil(() -> postponed().stream().allMatch(it -> it.level() == Finding.Level.WARNING));
+      assertThat(postponed()).hasSize(1);
+    }
   }
 
   @Test

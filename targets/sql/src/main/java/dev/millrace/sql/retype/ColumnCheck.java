@@ -97,6 +97,7 @@ final class ColumnCheck {
       return readPage(stored, note);
     }
     if (walk.isAtEnd() && !evidence.hasValues()) {
+      result = new Result(new TypeEvidence.Agrees(), null, Optional.empty());
       return Progress.RESTS;
     }
     if (inSource == null) {
@@ -117,7 +118,7 @@ final class ColumnCheck {
     boolean isUnconfirmed = evidence.mayFollow() && types.size() > 1;
     result =
         new Result(
-            evidence.conclusion(types),
+            evidence.conclusion(types, note.deletes()),
             refutingId,
             Optional.of(types).filter(any -> isUnconfirmed));
     return Progress.RESTS;

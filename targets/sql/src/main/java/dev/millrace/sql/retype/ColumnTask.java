@@ -44,12 +44,18 @@ final class ColumnTask {
   private final TypeNotes notes;
   private final DocumentCells documents;
   private final TypeNotes.Key key;
+  private final TypeWatch watch;
   private final TypeWatch.Writes writes;
   private final InstantSource clock;
 
   private @Nullable ColumnRetype retype;
   private @Nullable ColumnCheck check;
   private boolean isReviewDue;
+
+  /** Whether only a value of another type is a reason for the next check. */
+  private boolean agrees;
+
+  private Optional<TableOwner> waitsFor = Optional.empty();
   private ColumnCheck.Result checked = ColumnCheck.Result.NONE;
 
   /**
@@ -93,7 +99,8 @@ final class ColumnTask {
     this.notes = new TypeNotes(database.dialect(), tables.parts().connection());
     this.documents = context.documents();
     this.key = key;
-    this.writes = tables.parts().typed().orElseThrow().typeWatch().follow(key);
+    this.watch = tables.parts().typed().orElseThrow().typeWatch();
+    this.writes = watch.follow(key);
     this.clock = context.clock();
   }
 
@@ -130,6 +137,8 @@ final class ColumnTask {
 
   private Progress stepInTransaction(Permission permission) throws SQLException {
     uncommitted = Optional.empty();
+    agrees = false;
+    waitsFor = Optional.empty();
     Queries.execute(
         tables.parts().connection(),
         database.dialect().locks().timeoutSql(ExclusiveStatements.SHORT_WAIT));
@@ -146,14 +155,22 @@ final class ColumnTask {
     RetypeMessages messages = RetypeMessages.of(stored);
     uncommitted = Optional.of(new Known(messages, note, note));
     if (access == Access.LATER) {
+      waitsFor = Optional.of(stored.owner());
       writes.stopCollecting();
       return Progress.WAITS;
     }
     ColumnRetype.Step step =
         note.retype().isPresent()
             ? retype().step(stored, takenOver(note))
-            : check(stored, note, access);
+            : check(stored, note.withDeletes(watch.deletesIn(stored.collection())), access);
+    if (agrees && step.note().isOnlyForChecks()) {
+      notes.remove(key);
+      writes.noted(Optional.empty());
+      uncommitted = Optional.empty();
+      return Progress.RESTS;
+    }
     store(note, step.note());
+    writes.noted(Optional.of(step.note()));
     uncommitted = Optional.of(new Known(messages, note, step.note()));
     return step.progress();
   }
@@ -184,10 +201,15 @@ final class ColumnTask {
   private ColumnRetype.Step check(StoredColumn stored, TypeNote note, Access access)
       throws SQLException {
     retype = null;
-    if (access != Access.RETYPE_AND_CHECK || !ColumnCheck.appliesTo(stored)) {
+    if (access != Access.RETYPE_AND_CHECK
+        || note.acceptsOtherTypes()
+        || !ColumnCheck.appliesTo(stored)) {
       check = null;
       checked = ColumnCheck.Result.NONE;
       return new ColumnRetype.Step(note, Progress.RESTS);
+    }
+    if (check == null) {
+      var _ = writes.takeOtherType();
     }
     ColumnCheck running =
         Objects.requireNonNullElseGet(
@@ -199,6 +221,7 @@ final class ColumnTask {
     }
     checked = running.result();
     isReviewDue = false;
+    agrees = checked.conclusion() instanceof TypeEvidence.Agrees && !writes.takeOtherType();
     return checked.conclusion() instanceof TypeEvidence.Follows(ColumnType type)
         ? new ColumnRetype.Step(
             note.beginning(
@@ -254,9 +277,10 @@ final class ColumnTask {
     return known.flatMap(it -> it.note().retype()).isPresent();
   }
 
-  /** Returns whether a batch has written to the table since the last call. */
+  /** Returns whether a batch has written a reason for a check since the last call. */
   boolean takeWrites() {
-    return writes.takeAny();
+    boolean hasAny = writes.takeAny();
+    return agrees ? writes.takeOtherType() : hasAny;
   }
 
   /** See {@link ColumnRetype#takeConvertedRows}. */
@@ -276,6 +300,11 @@ final class ColumnTask {
 
   String field() {
     return key.field();
+  }
+
+  /** The table whose other postponed work has kept the last step from its own. */
+  Optional<TableOwner> waitsFor() {
+    return waitsFor;
   }
 
   /** Whether the last check has ended at a row, from which the next one continues. */

@@ -25,13 +25,16 @@ record RetypeForecast(
   /**
    * Describes the values that the column would lose. It shows no value, because that can be
    * private.
+   *
+   * @param mayBeOutdated see {@link dev.millrace.table.TypeChanges#expectOutdatedRows}
    */
-  Optional<String> losses() {
+  Optional<String> losses(boolean mayBeOutdated) {
     Set<String> examples = new TreeSet<>();
     AtomicLong count = new AtomicLong();
     if (!retype.isWidening()) {
       search(
-          ValueCopy::loses,
+          (copy, value) ->
+              copy.loses(value) && !(mayBeOutdated && value.isLive() && !value.isPlaceholder()),
           value -> {
             if (count.incrementAndGet() <= SHOWN_IDS) {
               examples.add(value.id());

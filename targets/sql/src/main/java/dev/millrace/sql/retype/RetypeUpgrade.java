@@ -58,6 +58,8 @@ public final class RetypeUpgrade implements TypeChanges {
   private final Map<TypeNotes.Key, ColumnTask> tasks = new HashMap<>();
   private @Nullable Plan plan;
   private boolean mayLose;
+  private boolean hasOutdatedRows;
+  private final Map<Namespace, Set<String>> mixed = new HashMap<>();
   private boolean isLeftToPipeline;
 
   /**
@@ -248,7 +250,9 @@ public final class RetypeUpgrade implements TypeChanges {
 
   @Override
   public List<String> lostValues() {
-    return plan().changes().stream().flatMap(it -> forecast(it).losses().stream()).toList();
+    return plan().changes().stream()
+        .flatMap(it -> forecast(it).losses(mayBeOutdated(it)).stream())
+        .toList();
   }
 
   @Override
@@ -257,11 +261,34 @@ public final class RetypeUpgrade implements TypeChanges {
   }
 
   @Override
+  public void expectOutdatedRows() {
+    hasOutdatedRows = true;
+  }
+
+  private boolean mayBeOutdated(WantedRetype it) {
+    return hasOutdatedRows && it.origin() == Origin.COMMAND;
+  }
+
+  @Override
+  public void acceptMixedValues(Namespace collection, String path) {
+    mixed.computeIfAbsent(collection, any -> new HashSet<>()).add(path);
+  }
+
+  private TypeNote noteOf(Connection connection, WantedRetype it) throws SQLException {
+    return notes(connection)
+        .of(it.key())
+        .orElse(TypeNote.FIRST)
+        .withMixedValues(
+            mixed
+                .getOrDefault(it.owner().namespace(), Set.of())
+                .contains(it.owner().prefix() + it.key().field()));
+  }
+
+  @Override
   public void keepChosenTypes() {
     for (WantedRetype it : plan().unchanged()) {
       withLockedNotes(connection -> {
-        notes(connection)
-            .set(it.key(), notes(connection).of(it.key()).orElse(TypeNote.FIRST).chosen());
+        notes(connection).set(it.key(), noteOf(connection, it).chosen());
         return true;
       });
     }
@@ -341,7 +368,7 @@ public final class RetypeUpgrade implements TypeChanges {
       throws SQLException {
     TypeNotes notes = notes(connection);
     notes.create();
-    TypeNote note = notes.of(wanted.key()).orElse(TypeNote.FIRST);
+    TypeNote note = noteOf(connection, wanted);
     if (note.retype().isPresent()) {
       return note.retype();
     }
@@ -360,7 +387,8 @@ public final class RetypeUpgrade implements TypeChanges {
       notes.set(wanted.key(), wanted.origin() == Origin.COMMAND ? note.chosen() : note);
       return Optional.empty();
     }
-    TypeNote next = note.beginning(wanted.request(state.pipeline(), mayLose));
+    TypeNote next =
+        note.beginning(wanted.request(state.pipeline(), mayLose || mayBeOutdated(wanted)));
     notes.set(wanted.key(), next);
     notes.updateFormat(state);
     requested.add(wanted.key());

@@ -108,6 +108,10 @@ public final class RetypeWork {
    */
   public record Situation(
       Checkpoint stored, Predicate<Namespace> isSuspended, Predicate<String> hasPostponedWork) {
+    private boolean hasOtherWork(TableOwner table) {
+      return hasPostponedWork.test(table.table()) || hasPostponedWork.test(table.parent());
+    }
+
     private boolean hasAllRows(Namespace collection) {
       CollectionCopy copy = stored.copy().collections().get(collection);
       return !isSuspended.test(collection)
@@ -143,7 +147,10 @@ public final class RetypeWork {
                 .in(database.name())
                 .log(RetypeWork.class));
     syncTasksWith(readNotes());
-    publish();
+    // Until its first step, nothing else shows that a column has a wrong type or an unfinished
+    // retype.
+    tasks.values().forEach(it -> it.isInReview = true);
+    publish(any -> false);
   }
 
   private Map<TypeNotes.Key, TypeNote> readNotes() throws SQLException {
@@ -163,9 +170,8 @@ public final class RetypeWork {
           watch.unfollow(it);
         });
     stored.forEach((key, note) -> {
-      Scheduled it = tasks.computeIfAbsent(key, any -> new Scheduled(new ColumnTask(context, key)));
-      // Until its first step, nothing else shows that this retype is unfinished.
-      it.isInReview |= it.isActive && !it.hasBegun && note.retype().isPresent();
+      tasks.computeIfAbsent(key, any -> new Scheduled(new ColumnTask(context, key)));
+      watch.follow(key).noted(Optional.of(note));
     });
   }
 
@@ -213,7 +219,7 @@ public final class RetypeWork {
       due.ifPresent(it -> step(it, now));
       return due.isPresent();
     });
-    publish();
+    publish(now::hasOtherWork);
   }
 
   private static void wake(Scheduled it, boolean isReview, Situation now) {
@@ -298,7 +304,7 @@ public final class RetypeWork {
       return ColumnTask.Access.NONE;
     }
     own.add(collection);
-    if (now.hasPostponedWork().test(table.table()) || now.hasPostponedWork().test(table.parent())) {
+    if (now.hasOtherWork(table)) {
       return ColumnTask.Access.LATER;
     }
     return now.hasAllRows(collection)
@@ -306,14 +312,19 @@ public final class RetypeWork {
         : ColumnTask.Access.RETYPE;
   }
 
-  private void publish() {
+  /** A task that waits for other work is not under way. That work reports whether it is blocked. */
+  private void publish(Predicate<TableOwner> hasOtherWork) {
+    List<Scheduled> working =
+        tasks.values().stream()
+            .filter(it -> it.task.waitsFor().filter(hasOtherWork).isEmpty())
+            .toList();
     published =
         new State(
-            tasks.values().stream().flatMap(it -> it.task.progress().stream()).toList(),
+            working.stream().flatMap(it -> it.task.progress().stream()).toList(),
             tasks.values().stream().flatMap(it -> it.task.notices().stream()).toList(),
             next().map(it -> OptionalLong.of(it.dueNanos)).orElse(OptionalLong.empty()),
             reviewsBegun,
-            tasks.values().stream().anyMatch(it -> it.isInReview),
+            working.stream().anyMatch(it -> it.isInReview),
             !tasks.isEmpty());
   }
 }

@@ -53,7 +53,7 @@ record StoredValue(
         .map(Object::toString);
   }
 
-  /** False for NaN, which is a number. */
+  /** False for the NaN of a number column. */
   boolean isPlaceholder() {
     return text().filter(PlaceholderTexts::isOne).isPresent() && !is(ColumnType.NUMBER);
   }

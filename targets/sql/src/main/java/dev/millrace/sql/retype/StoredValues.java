@@ -140,8 +140,11 @@ final class StoredValues {
       // The hex digits of an ObjectId can all be decimal.
       return new Cell(cell.field(), ColumnType.OBJECT_ID, cell.value());
     }
-    return isHeld && assumed == ColumnType.BINARY && !own.accepts(assumed)
-        ? cell
-        : stored.documents().typed(stored.collection(), cell, assumed);
+    // Exports write a missing value as the text "NaN", which as a number would spoil every sum.
+    boolean isText =
+        assumed == ColumnType.NUMBER
+            ? !(isHeld && own == assumed)
+            : isHeld && assumed == ColumnType.BINARY && !own.accepts(assumed);
+    return isText ? cell : stored.documents().typed(stored.collection(), cell, assumed);
   }
 }

@@ -1,5 +1,6 @@
 package dev.millrace.sql.retype;
 
+import dev.millrace.sql.state.TypeNote;
 import dev.millrace.table.ColumnType;
 import java.util.EnumSet;
 import java.util.Objects;
@@ -16,7 +17,7 @@ final class TypeEvidence {
 
   private static final Set<ColumnType> TEXTS = Set.of(ColumnType.TEXT, ColumnType.OBJECT_ID);
 
-  /** The types whose values a text column compares wrongly. */
+  /** The types whose values a column of text or JSON compares wrongly. */
   private static final Set<ColumnType> ORDERED =
       Set.of(ColumnType.NUMBER, ColumnType.TIMESTAMP, ColumnType.BOOLEAN);
 
@@ -36,6 +37,9 @@ final class TypeEvidence {
   private boolean hasPlaceholders;
   private boolean lacksValues;
 
+  /** Whether a live value cannot have the column's own type. */
+  private boolean hasOtherValues;
+
   /** How many live values are texts that the column lacks. */
   private long lackingTexts;
 
@@ -48,6 +52,9 @@ final class TypeEvidence {
   sealed interface Conclusion {}
 
   record Stays() implements Conclusion {}
+
+  /** No value has another type any more, so the column needs no further check. */
+  record Agrees() implements Conclusion {}
 
   /** All live values have this type, and the column would lose none. */
   record Follows(ColumnType type) implements Conclusion {}
@@ -74,6 +81,7 @@ final class TypeEvidence {
     if (value.isLive() && !isPlaceholder) {
       values++;
       lacksValues |= !value.isHeld();
+      hasOtherValues |= !value.mayBe(TEXTS.contains(own) ? ColumnType.TEXT : own);
       boolean hasOwnType = value.isHeld() && !TEXTS.contains(own) && value.mayBe(own);
       possible.removeIf(it -> hasOwnType || !value.mayBe(it));
       better.removeIf(it -> own == ColumnType.JSON ? !value.mayBe(it) : !fits.test(value, it));
@@ -120,8 +128,12 @@ final class TypeEvidence {
 
   /**
    * @param inSource the types of the field's values in MongoDB
+   * @param deletes as in {@link TypeNote#deletes}
    */
-  Conclusion conclusion(Set<ColumnType> inSource) {
+  Conclusion conclusion(Set<ColumnType> inSource, long deletes) {
+    if (!hasOtherValues && isOwn(inSource)) {
+      return new Agrees();
+    }
     Set<ColumnType> types = EnumSet.noneOf(ColumnType.class);
     types.addAll(inSource);
     if (types.equals(TEXTS) && !possible.contains(ColumnType.OBJECT_ID)) {
@@ -130,7 +142,9 @@ final class TypeEvidence {
     if (hasPlaceholders && types.size() > 1) {
       types.remove(ColumnType.TEXT);
     }
-    if (hasValues() && types.size() == 1 && follows(types.iterator().next())) {
+    // What is left in a drained queue, or arrives first in a reload, may be untypical.
+    boolean isRemainder = 2 * values < deletes;
+    if (hasValues() && !isRemainder && types.size() == 1 && follows(types.iterator().next())) {
       return new Follows(types.iterator().next());
     }
     if (own == ColumnType.JSON && types.size() > 1) {
@@ -139,6 +153,10 @@ final class TypeEvidence {
     }
     types.retainAll(better);
     return hasValues() && !types.isEmpty() ? new Misleads(types.iterator().next()) : new Stays();
+  }
+
+  private boolean isOwn(Set<ColumnType> types) {
+    return (TEXTS.contains(own) ? TEXTS : Set.of(own)).containsAll(types) && !types.isEmpty();
   }
 
   private boolean follows(ColumnType type) {

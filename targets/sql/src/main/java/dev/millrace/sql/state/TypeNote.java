@@ -7,6 +7,7 @@ import org.bson.BsonBoolean;
 import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
+import org.bson.BsonInt64;
 import org.bson.BsonString;
 
 /**
@@ -14,20 +15,27 @@ import org.bson.BsonString;
  * has retyped. Most columns have no note.
  *
  * @param isChosen whether the type is from {@code --retype}, so that Millrace must keep it
+ * @param isMixed whether the field had values of other types when the user chose the type
  * @param attempts how many retypes Millrace has begun by itself
+ * @param deletes the most documents that one run has seen deleted, up to {@link #MANY_DELETES}
  * @param retype the unfinished change of the type
  * @param last the last change that has completed
  * @param failure why the last retype was abandoned; empty if it was not
  */
 public record TypeNote(
     boolean isChosen,
+    boolean isMixed,
     int attempts,
+    long deletes,
     Optional<Retype> retype,
     Optional<Change> last,
     String failure) {
   /** The note of a column that has just got its first value of another type. */
   public static final TypeNote FIRST =
-      new TypeNote(false, 0, Optional.empty(), Optional.empty(), "");
+      new TypeNote(false, false, 0, 0, Optional.empty(), Optional.empty(), "");
+
+  /** More deletes than these make no difference. */
+  private static final long MANY_DELETES = 200;
 
   /** The steps of a retype. Their names are stored. */
   public enum Phase {
@@ -80,14 +88,16 @@ public record TypeNote(
   public TypeNote beginning(Retype next) {
     return new TypeNote(
         isChosen,
+        isMixed,
         attempts + (next.origin() == Origin.EVIDENCE ? 1 : 0),
+        deletes,
         Optional.of(next),
         last,
         "");
   }
 
   public TypeNote with(Retype next) {
-    return new TypeNote(isChosen, attempts, Optional.of(next), last, failure);
+    return new TypeNote(isChosen, isMixed, attempts, deletes, Optional.of(next), last, failure);
   }
 
   public TypeNote in(Phase next) {
@@ -99,22 +109,56 @@ public record TypeNote(
     Retype done = retype.orElseThrow();
     return new TypeNote(
         done.origin() == Origin.COMMAND,
+        isMixed,
         attempts,
+        deletes,
         Optional.of(done.in(Phase.TIDYING)),
         Optional.of(change),
         "");
   }
 
   public TypeNote abandoned(String reason) {
-    return new TypeNote(isChosen, attempts, retype.map(it -> it.in(Phase.ABANDONED)), last, reason);
+    return new TypeNote(
+        isChosen,
+        isMixed,
+        attempts,
+        deletes,
+        retype.map(it -> it.in(Phase.ABANDONED)),
+        last,
+        reason);
   }
 
   public TypeNote ended() {
-    return new TypeNote(isChosen, attempts, Optional.empty(), last, failure);
+    return new TypeNote(isChosen, isMixed, attempts, deletes, Optional.empty(), last, failure);
   }
 
   public TypeNote chosen() {
-    return new TypeNote(true, attempts, retype, last, failure);
+    return new TypeNote(true, isMixed, attempts, deletes, retype, last, failure);
+  }
+
+  public TypeNote withMixedValues(boolean areMixed) {
+    return new TypeNote(isChosen, areMixed, attempts, deletes, retype, last, failure);
+  }
+
+  /** Whether the user has accepted that queries compare all values as the column's type. */
+  public boolean acceptsOtherTypes() {
+    return isChosen && isMixed;
+  }
+
+  public TypeNote withDeletes(long seen) {
+    return new TypeNote(
+        isChosen,
+        isMixed,
+        attempts,
+        Math.clamp(seen, deletes, MANY_DELETES),
+        retype,
+        last,
+        failure);
+  }
+
+  /** Whether the note records nothing but that the column has had a value of another type. */
+  public boolean isOnlyForChecks() {
+    return !isChosen && attempts == 0 && retype.isEmpty() && last.isEmpty();
   }
 
   /** Whether rows can list the field in {@code _mismatches} although its column has the value. */
@@ -125,7 +169,9 @@ public record TypeNote(
   String toJson() {
     BsonDocument json =
         new BsonDocument("chosen", BsonBoolean.valueOf(isChosen))
+            .append("mixed", BsonBoolean.valueOf(isMixed))
             .append("attempts", new BsonInt32(attempts))
+            .append("deletes", new BsonInt64(deletes))
             .append("failure", new BsonString(failure));
     retype.ifPresent(it ->
         json.append(
@@ -149,7 +195,9 @@ public record TypeNote(
     BsonDocument json = BsonDocument.parse(text);
     return new TypeNote(
         json.getBoolean("chosen").getValue(),
+        json.getBoolean("mixed").getValue(),
         json.getInt32("attempts").getValue(),
+        json.getNumber("deletes").longValue(),
         Optional.ofNullable(json.get("retype")).map(it -> retypeOf(it.asDocument())),
         Optional.ofNullable(json.get("last")).map(it -> changeOf(it.asDocument())),
         json.getString("failure").getValue());

@@ -5,10 +5,13 @@ import dev.millrace.sql.database.ExclusiveStatements;
 import dev.millrace.table.RowKey;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Stores each {@link TypeNote} in its column's row of {@code millrace_columns}, so that it follows
@@ -68,27 +71,33 @@ public final class TypeNotes {
         row ->
             notes.put(
                 new Key(row.getString(1), dialect.original(row.getString(2))),
-                TypeNote.parse(dialect.original(row.getString(3)))));
+                parsed(row.getString(3))));
     return notes;
   }
 
-  public List<TypeNote> ofTable(String table) throws SQLException {
-    return parsed(
-        catalog.texts(
-            "SELECT type_note FROM %s WHERE table_name = ? AND type_note IS NOT NULL", table));
+  /** Returns the table's notes by their fields. Works before {@link #create} too. */
+  public Map<String, TypeNote> ofTable(String table) throws SQLException {
+    Map<String, TypeNote> notes = new HashMap<>();
+    if (exist()) {
+      catalog.select(
+          "SELECT field_path, type_note FROM %s WHERE table_name = ? AND type_note IS NOT NULL",
+          row -> notes.put(dialect.original(row.getString(1)), parsed(row.getString(2))), table);
+    }
+    return notes;
   }
 
   public Optional<TypeNote> of(Key column) throws SQLException {
-    return parsed(
-            catalog.texts(
-                "SELECT type_note FROM %s WHERE table_name = ? AND field_path = ? AND type_note IS NOT NULL",
-                column.table(), dialect.storable(column.field())))
+    return catalog
+        .texts(
+            "SELECT type_note FROM %s WHERE table_name = ? AND field_path = ? AND type_note IS NOT NULL",
+            column.table(), dialect.storable(column.field()))
         .stream()
-        .findFirst();
+        .findFirst()
+        .map(this::parsed);
   }
 
-  private List<TypeNote> parsed(List<String> stored) {
-    return stored.stream().map(dialect::original).map(TypeNote::parse).toList();
+  private TypeNote parsed(String stored) {
+    return TypeNote.parse(dialect.original(stored));
   }
 
   public void set(Key column, TypeNote note) throws SQLException {
@@ -96,8 +105,26 @@ public final class TypeNotes {
   }
 
   /** Gives the column its first note, unless it has one. */
-  public void begin(Key column) throws SQLException {
-    store(column, TypeNote.FIRST, " AND type_note IS NULL");
+  public void begin(Key column, long deletes) throws SQLException {
+    store(column, TypeNote.FIRST.withDeletes(deletes), " AND type_note IS NULL");
+  }
+
+  public void remove(Key column) throws SQLException {
+    catalog.enqueue(
+        "UPDATE %s SET type_note = NULL WHERE table_name = ? AND field_path = ?",
+        column.table(), dialect.storable(column.field()));
+  }
+
+  /** Returns the fields of the table whose notes {@link TypeNote#acceptsOtherTypes}. */
+  public Set<String> acceptingFields(String table) throws SQLException {
+    Set<String> fields = new HashSet<>();
+    ofTable(table)
+        .forEach((field, note) -> {
+          if (note.acceptsOtherTypes()) {
+            fields.add(field);
+          }
+        });
+    return fields;
   }
 
   private void store(Key column, TypeNote note, String condition) throws SQLException {

@@ -269,10 +269,11 @@ public final class ColumnReview {
     new PrivateColumns(dialect, connection, options.declared().privatePaths(table.namespace()))
         .added(table, columns);
     for (FieldColumn column : columns) {
-      plan.found().getOrDefault(column.field(), Set.of()).stream()
-          .filter(type -> type != column.type() && !column.isDeclared())
-          // Text may be a number or a time. The row that has another text causes the warning.
-          .filter(type -> type != ColumnType.TEXT || !TextValues.areReadBy(column))
+      Set<ColumnType> found = plan.found().getOrDefault(column.field(), Set.of());
+      // A setting or a namesake has chosen this column for text. A row that it cannot read warns.
+      boolean readsText = found.equals(Set.of(ColumnType.TEXT)) && TextValues.areReadBy(column);
+      found.stream()
+          .filter(type -> type != column.type() && !column.isDeclared() && !readsText)
           .forEach(type -> otherType(table, column, type));
       if (column.field().equals(FieldRules.ID) && !ColumnType.TEXT.accepts(column.type())) {
         table
@@ -291,7 +292,7 @@ public final class ColumnReview {
   /** Reports the values that did not fit since the last call. */
   void written(TableColumns table, FieldValues values, Map<String, Row> rows) throws SQLException {
     warnings.counts().written(table, values, rows);
-    typeWatch.written(table.name(), rows.keySet());
+    typeWatch.written(table, rows);
     for (FieldValues.Problem problem : values.takeProblems()) {
       switch (problem) {
         case FieldValues.OtherType it -> {
@@ -310,7 +311,8 @@ public final class ColumnReview {
   private void otherType(TableColumns table, FieldColumn column, ColumnType found) {
     if (!column.type().accepts(found)) {
       warnings.mismatch(table, column, found);
-    } else if (ValuesAsText.misleads(column, found, table.rules(), table.path(column.field()))) {
+    } else if (!typeWatch.acceptsOtherTypes(table, column)
+        && ValuesAsText.misleads(column, found, table.rules(), table.path(column.field()))) {
       warnings.storedAsText(table, column, found);
     }
   }

@@ -1,8 +1,10 @@
 package dev.millrace.sql.table;
 
 import dev.millrace.model.Namespace;
+import dev.millrace.sql.state.TypeNote;
 import dev.millrace.sql.state.TypeNotes;
 import dev.millrace.table.FieldRules;
+import dev.millrace.table.Row;
 import dev.millrace.writer.columns.FieldColumn;
 import dev.millrace.writer.columns.TableColumns;
 import java.sql.SQLException;
@@ -11,6 +13,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +27,10 @@ public final class TypeWatch {
 
   private final TypeNotes notes;
   private final Map<String, Map<String, Writes>> byTableAndField = new HashMap<>();
+
+  /** How many documents each collection has lost since the start. */
+  private final Map<Namespace, Long> deletes = new HashMap<>();
+
   private boolean canNote;
   private boolean hasOtherNotes;
 
@@ -35,12 +42,28 @@ public final class TypeWatch {
     private @Nullable Namespace collected;
 
     private boolean hasAny;
+    private boolean hasOtherType;
+    private boolean isNoted = true;
+    private boolean acceptsOtherTypes;
 
     /** Returns whether there was a write since the last call. */
     public boolean takeAny() {
       boolean had = hasAny;
       hasAny = false;
       return had;
+    }
+
+    /** Returns whether a value of another type was written since the last call. */
+    public boolean takeOtherType() {
+      boolean had = hasOtherType;
+      hasOtherType = false;
+      return had;
+    }
+
+    /** Call it with the column's note whenever that was read or written. */
+    public void noted(Optional<TypeNote> note) {
+      isNoted = note.isPresent();
+      acceptsOtherTypes = note.filter(TypeNote::acceptsOtherTypes).isPresent();
     }
 
     /** Begins to collect the ids of written documents, and forgets those so far. */
@@ -114,15 +137,42 @@ public final class TypeWatch {
 
   /** The note is part of the batch, so that a kill cannot make Millrace forget the column. */
   void otherType(TableColumns table, FieldColumn column) throws SQLException {
+    Optional<Writes> writes = writesOf(table, column);
+    writes.ifPresent(it -> it.hasOtherType = true);
     if (canNote
-        && !byTableAndField.getOrDefault(table.name(), Map.of()).containsKey(column.field())
+        && writes.filter(it -> it.isNoted).isEmpty()
         && isOwnChoice(column, table.rules(), table.path(column.field()))) {
-      notes.begin(new TypeNotes.Key(table.name(), column.field()));
+      notes.begin(new TypeNotes.Key(table.name(), column.field()), deletesIn(table.namespace()));
       hasOtherNotes = true;
     }
   }
 
-  void written(String table, Collection<String> ids) {
+  /** See {@link TypeNote#acceptsOtherTypes}. */
+  boolean acceptsOtherTypes(TableColumns table, FieldColumn column) {
+    return writesOf(table, column).filter(it -> it.acceptsOtherTypes).isPresent();
+  }
+
+  private Optional<Writes> writesOf(TableColumns table, FieldColumn column) {
+    return Optional.ofNullable(
+        byTableAndField.getOrDefault(table.name(), Map.of()).get(column.field()));
+  }
+
+  public long deletesIn(Namespace collection) {
+    return deletes.getOrDefault(collection, 0L);
+  }
+
+  void written(TableColumns table, Map<String, Row> rows) {
+    written(table.name(), rows.keySet());
+    if (!table.isChildTable()) {
+      for (Row row : rows.values()) {
+        if (row instanceof Row.Gone || row instanceof Row.Marked) {
+          deletes.merge(table.namespace(), 1L, Long::sum);
+        }
+      }
+    }
+  }
+
+  private void written(String table, Collection<String> ids) {
     byTableAndField.getOrDefault(table, Map.of()).values().forEach(it -> it.add(ids));
   }
 

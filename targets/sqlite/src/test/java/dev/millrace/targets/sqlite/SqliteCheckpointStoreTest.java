@@ -52,7 +52,7 @@ class SqliteCheckpointStoreTest extends CheckpointCostContractTest {
   protected void writeNewerFormat(String pipeline) throws Exception {
     try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + file());
         Statement statement = connection.createStatement()) {
-      statement.execute("UPDATE millrace_state SET format = 6");
+      statement.execute("UPDATE millrace_state SET format = 10");
     }
   }
 

@@ -47,7 +47,7 @@ class SqliteRefusalTest {
   @Test
   void refusesANewerFormat() {
     begin(file(), 1);
-    reading().execute("UPDATE millrace_state SET format = 6");
+    reading().execute("UPDATE millrace_state SET format = 10");
     assertRefuses("MR-STATE-NEWER", file());
     assertThat(reading().query("SELECT term FROM millrace_state")).containsExactly(List.of("1"));
   }

@@ -54,7 +54,7 @@ class SqliteTargetStoreTest extends TargetStoreContractTest {
 
   @Override
   protected void writeNewerFormat(String pipeline) throws SQLException {
-    execute(file(), "UPDATE millrace_state SET format = 6");
+    execute(file(), "UPDATE millrace_state SET format = 10");
   }
 
   @Override
