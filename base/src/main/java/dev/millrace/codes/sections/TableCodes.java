@@ -131,7 +131,7 @@ public final class TableCodes implements CodeSection {
         new Code(
             "MR-UPGRADE-INCOMPLETE",
             Reaction.CONTINUES,
-            "`millrace tables upgrade` has left a retype to the running pipeline, and that has stopped.",
+            "The pipeline has stopped during a retype that a command had requested.",
             "Start the pipeline, or run the command again."),
         new Code(
             "MR-ROWS-HIDDEN",

@@ -3,6 +3,7 @@ package dev.millrace.source.mongo;
 import com.mongodb.MongoCommandException;
 import com.mongodb.MongoException;
 import com.mongodb.client.MongoClient;
+import dev.millrace.internal.log.LogContext;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
@@ -185,7 +186,11 @@ public final class SchemaTypes implements DeclaredTypes {
       types =
           CompletableFuture.supplyAsync(
               () -> Optional.of(search.of(array, field)),
-              task -> Thread.ofPlatform().daemon().name("millrace-types").start(task));
+              task ->
+                  Thread.ofPlatform()
+                      .daemon()
+                      .name("millrace-types")
+                      .start(LogContext.inherited(task)));
     } catch (RuntimeException e) {
       types = CompletableFuture.failedFuture(e);
     }
