@@ -306,7 +306,10 @@ class PostgresPostponedTest extends ColumnFixture {
     read("orders");
 
     assertThatThrownBy(() -> upgradeAll(settings("{types: {n: 'text'}}")))
-        .hasMessageContaining("holds a lock");
+        .hasMessageContaining("keeps its type, because another session uses the table");
+    assertThat(lines("SELECT format FROM millrace_state"))
+        .as("no request is left")
+        .containsExactly("2");
     endReading();
     upgradeAll(settings("{types: {n: 'text'}}"));
 

@@ -103,7 +103,10 @@ class RecordsSchemaTest extends ColumnFixture {
 
     assertThat(relationsIn(data))
         .containsExactlyInAnyOrder("orders", "orders__items", "orders_history", "millrace_state");
-    assertThat(relationsIn(records)).containsAll(RecordTables.NAMES);
+    // Only a pipeline with several databases has a choice of names to store.
+    assertThat(relationsIn(records))
+        .containsAll(
+            RecordTables.NAMES.stream().filter(it -> !it.equals("millrace_table_naming")).toList());
     assertThat(problems(target(data, records))).isEmpty();
     deliver(order("{_id: 2, items: [{n: 2}]}"));
     assertSame(RELATED, "2", BsonDocument.parse("{_id: 2, items: [{n: 2}]}"));

@@ -443,10 +443,14 @@ public final class RetypeUpgrade implements TypeChanges {
         attempt++) {
       String reason = task.obstacle().orElse(ExclusiveStatements.Refusal.IN_USE).reason();
       if (attempt == ATTEMPTS) {
+        boolean isWithdrawn = transactions.run(connection -> withdrawIfUnbegun(connection, key));
         throw Failure.fatal(
             database.dialect().code("COLUMNS"),
-            "the retype of a column of table %s is incomplete, because %s. To complete it, run the command again, or start the pipeline"
-                .formatted(key.table(), reason));
+            isWithdrawn
+                ? "a column of table %s keeps its type, because %s. Run the command again when that has ended"
+                    .formatted(key.table(), reason)
+                : "the retype of a column of table %s is incomplete, because %s. To complete it, run the command again, or start the pipeline"
+                    .formatted(key.table(), reason));
       }
       if (attempt == 1) {
         Warning.of(
@@ -460,5 +464,22 @@ public final class RetypeUpgrade implements TypeChanges {
       }
       LockSupport.parkNanos(PAUSE.toNanos());
     }
+  }
+
+  /** A command that has changed nothing must not leave its work to the next start. */
+  private boolean withdrawIfUnbegun(Connection connection, TypeNotes.Key key) throws SQLException {
+    TypeNotes notes = notes(connection);
+    Optional<TypeNote> unbegun =
+        notes
+            .of(key)
+            .filter(it ->
+                it.retype()
+                    .map(TypeNote.Retype::phase)
+                    .equals(Optional.of(TypeNote.Phase.REQUESTED)));
+    if (unbegun.isPresent()) {
+      notes.set(key, unbegun.get().ended());
+      notes.updateFormat(state);
+    }
+    return unbegun.isPresent();
   }
 }
