@@ -82,6 +82,18 @@ class ExtensionTypesTest extends ConversionFixture {
         "geography(Point, 4269) | " + POINT_IN + "'EPSG:4269'}}} | SRID=4269;POINT(1 2)",
         "geography | " + POINT_IN + "'urn:ogc:def:crs:OGC:1.3:CRS84'}}} | SRID=4326;POINT(1 2)",
         "geometry | " + POINT_IN + "'ESRI:102100'}}} | misfit",
+        "geography | " + POINT_IN + "'EPSG:4979'}}} | SRID=4326;POINT(1 2)",
+        "geometry | " + POINT_IN + "'EPSG:4269'}}} | SRID=4326;POINT(1 2)",
+        "geography | " + POINT_IN + "'EPSG:4267'}}} | misfit",
+        "geography | " + POINT_IN + "'GPS'}}} | SRID=4326;POINT(1 2)",
+        "geometry | " + POINT_IN + "'WGS 84 / UTM zone 32N'}}} | misfit",
+        "geometry | "
+            + POINT_IN
+            + "'http://www.opengis.net/gml/srs/epsg.xml#2056'}}} | SRID=2056;POINT(1 2)",
+        "geometry | {type: 'Point', coordinates: [2600000, 1200000], crs: 'LV95'} | misfit",
+        "geometry | {type: 'Point', coordinates: [200, 2], crs: 'WGS84'} | SRID=4326;POINT(200 2)",
+        "geography | {type: 'Point', coordinates: [1, 2], crs: 'EPSG:4326'} | SRID=4326;POINT(1 2)",
+        "geometry | {type: 'Point', coordinates: [1, 2], crs: {type: 'EPSG', properties: {code: 2056}}} | SRID=2056;POINT(1 2)",
         "geometry | {type: 'Point', coordinates: [1, 2], crs: null} | SRID=4326;POINT(1 2)",
         "geometry | {type: 'Point', coordinates: []} | misfit",
         "geometry | {coordinates: []} | misfit",

@@ -87,7 +87,13 @@ class ServerStylesTest extends ConversionFixture {
           """
           money          | 12.5                        | v::numeric   | 12.50
           money          | '-12.505'                   | v::numeric   | -12.51
-          money          | '12,50'                     | v            | misfit
+          money          | '12,50'                     | v::numeric   | 12.50
+          money          | '1.200 €'                   | v::numeric   | 1200.00
+          money          | '1,200.00'                  | v::numeric   | 1200.00
+          money          | '$12.50'                    | v            | misfit
+          offer          | '(no. 1.5,{12})'            | (v).prices::numeric[] | {12.00}
+          timetz         | '10:00 EST'                 | v            | misfit
+          timetz         | '10:00 CET'                 | v            | 10:00:00+01
           money          | NaN                         | v            | misfit
           money          | '92233720368547758.07'      | v::numeric   | 92233720368547758.07
           money          | '92233720368547758.075'     | v            | misfit

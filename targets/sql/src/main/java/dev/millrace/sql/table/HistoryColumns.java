@@ -3,11 +3,13 @@ package dev.millrace.sql.table;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.database.StatementQueue;
 import dev.millrace.sql.state.ColumnCatalog;
+import dev.millrace.table.ColumnType;
 import dev.millrace.table.Row;
 import dev.millrace.writer.columns.ColumnEntry;
 import dev.millrace.writer.columns.FieldColumn;
 import dev.millrace.writer.columns.TableColumns;
 import dev.millrace.writer.columns.TableShape;
+import dev.millrace.writer.columns.internal.types.UserType;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -38,6 +40,9 @@ final class HistoryColumns {
 
   /** The columns that either table lacks. */
   private final List<FieldColumn> waiting = new ArrayList<>();
+
+  /** The names of the columns that the history continues as text. */
+  private final Set<String> asText = new HashSet<>();
 
   private boolean isAnyLate;
 
@@ -97,6 +102,9 @@ final class HistoryColumns {
       FieldColumn here = Objects.requireNonNull(known.get(column.field()));
       if (writable.contains(column) && present.contains(here.name())) {
         copies.put(column.name(), here.name());
+        if (continuesAsText(column, here)) {
+          asText.add(column.name());
+        }
       } else {
         waiting.add(here);
       }
@@ -132,13 +140,23 @@ final class HistoryColumns {
     List<FieldColumn> added = new ArrayList<>();
     for (FieldColumn column : wanted) {
       FieldColumn here = known.get(column.field());
-      if (here == null || here.type() != column.valueType()) {
+      if (here == null || (here.type() != column.valueType() && !continuesAsText(column, here))) {
         String free = HistoryTable.freeColumn(dialect, column.name(), taken);
         taken.add(free);
         added.add(new FieldColumn(column.field(), free, column.valueType()));
       }
     }
     return added;
+  }
+
+  private static boolean continuesAsText(FieldColumn column, FieldColumn here) {
+    UserType type = column.userType();
+    return here.type() == ColumnType.TEXT && type != null && type.conversion().wasTextInHistories();
+  }
+
+  /** Whether the history keeps the text of this column, although its values have another type. */
+  boolean isCopiedAsText(String column) {
+    return asText.contains(column);
   }
 
   private void add(List<FieldColumn> columns, boolean isNew, boolean mustWait, Set<String> present)

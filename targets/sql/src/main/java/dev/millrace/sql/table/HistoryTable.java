@@ -116,13 +116,14 @@ public final class HistoryTable implements RelatedRows {
     if (!exists) {
       related.add(source.name(), RelatedTables.HISTORY, name);
     }
-    copy("id", "id");
-    copy("document", "document");
-    copy(TableShape.MISMATCHES, TableShape.MISMATCHES);
+
     this.fields =
         new HistoryColumns(
             dialect, connection, review, source, TableColumns.none(namespace, name, rules));
     this.copies = fields.open(isNew);
+    copy("id", "id");
+    copy("document", "document");
+    copy(TableShape.MISMATCHES, TableShape.MISMATCHES);
     copies.forEach(this::copy);
     widen();
     dialect.ddl().ensureReplicaIdentity(connection, name, isNew);
@@ -171,7 +172,10 @@ public final class HistoryTable implements RelatedRows {
         source.fields().orElse(List.of()).stream()
             .filter(it -> it.name().equals(from))
             .findFirst()
-            .map(it -> dialect.columnValues().asValueType(it, value))
+            .map(it ->
+                fields.isCopiedAsText(from)
+                    ? "CAST(%s AS TEXT)".formatted(value)
+                    : dialect.columnValues().asValueType(it, value))
             .orElse(value));
     historyColumns.add(dialect.quotedColumn(to));
   }

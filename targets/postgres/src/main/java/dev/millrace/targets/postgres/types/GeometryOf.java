@@ -29,17 +29,18 @@ record GeometryOf(String schema, boolean isGeography, int modifier) implements P
       return null;
     }
     Shape shape = GeoJson.read(value).orElse(null);
-    OptionalInt srid = ReferenceSystems.sridOf(value);
-    if (shape == null
-        || srid.isEmpty()
-        || !accepts(srid.getAsInt())
-        || (isGeography && !shape.points().allMatch(GeometryOf::isOnEarth))) {
+    if (shape == null) {
+      return null;
+    }
+    boolean mayBeDegrees = shape.points().allMatch(GeometryOf::isOnEarth);
+    OptionalInt srid = new ReferenceSystems(columnSrid(), mayBeDegrees).sridOf(value);
+    if (srid.isEmpty() || !accepts(srid.getAsInt()) || (isGeography && !mayBeDegrees)) {
       return null;
     }
     if (modifier < 0) {
       return shape.toHex(srid.getAsInt());
     }
-    // The bits, here and in accepts, are those of the TYPMOD_GET macros in liblwgeom.h.
+    // The bits, here and in columnSrid, are those of the TYPMOD_GET macros in liblwgeom.h.
     int kind = (modifier & 0xFC) >> 2;
     boolean hasZ = (modifier & 2) != 0;
     boolean hasM = (modifier & 1) != 0;
@@ -50,9 +51,13 @@ record GeometryOf(String schema, boolean isGeography, int modifier) implements P
         : null;
   }
 
+  private int columnSrid() {
+    return modifier < 0 ? 0 : (modifier & 0x1FFFFF00) >> 8;
+  }
+
   /** A geography needs a system in degrees, and a number does not show whether it is one. */
   private boolean accepts(int srid) {
-    int ofColumn = modifier < 0 ? 0 : (modifier & 0x1FFFFF00) >> 8;
+    int ofColumn = columnSrid();
     return ofColumn == 0 ? !isGeography || srid == ReferenceSystems.WGS_84 : srid == ofColumn;
   }
 

@@ -112,10 +112,19 @@ final class Numbers {
    *
    * @param scale the digits of a fraction in the server's currency
    */
-  record Money(int scale) implements NumberConversion {
+  record Money(int scale, ServerStyle server) implements NumberConversion {
+    @Override
+    public boolean wasTextInHistories() {
+      return true;
+    }
+
     @Override
     public @Nullable String stored(Cell cell) {
       BigDecimal number = CellValues.number(cell);
+      String text = CellValues.text(cell, ColumnType.TEXT);
+      if (number == null && text != null) {
+        number = server.amount(text);
+      }
       BigDecimal kept = number == null ? null : rounded(number);
       return kept != null && kept.unscaledValue().bitLength() < Long.SIZE
           ? kept.toPlainString()

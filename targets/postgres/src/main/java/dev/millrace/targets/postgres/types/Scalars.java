@@ -161,7 +161,7 @@ final class Scalars {
     @Override
     public @Nullable String stored(Cell cell) {
       String text = cell.type().isBytes() ? null : CellValues.text(cell);
-      return text == null || styled.dependsOnServer(text) ? null : text;
+      return text == null || styled.mayBeMisread(text) ? null : text;
     }
 
     @Override

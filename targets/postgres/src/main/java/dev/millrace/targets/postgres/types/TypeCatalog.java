@@ -39,7 +39,8 @@ public final class TypeCatalog {
         c.is_not_null, c.default_sql, t.typnamespace::regnamespace::text, t.typname, t.typcategory,
         c.modifier, c.arrays, quote_ident(t.typname),
         ARRAY(SELECT enumlabel::text FROM pg_enum WHERE enumtypid = t.oid),
-        t.typdelim, scale(0::money::numeric), CASE WHEN t.typtype IN ('c', 'r', 'm') THEN t.oid END
+        t.typdelim, scale(0::money::numeric), CASE WHEN t.typtype IN ('c', 'r', 'm') THEN t.oid END,
+        0::money::text, lower(current_setting('timezone_abbreviations')) = 'default'
       FROM given g JOIN chain c USING (position) JOIN pg_type t ON t.oid = c.type
       ORDER BY g.position, c.step DESC
       """;
@@ -55,6 +56,12 @@ public final class TypeCatalog {
           || ARRAY(SELECT atttypid FROM pg_attribute WHERE attrelid = t.typrelid AND attnum > 0))
         FROM part JOIN pg_type t ON t.oid = part.type)
       SELECT typname FROM pg_type WHERE oid = ANY (ARRAY(SELECT type FROM part))
+      """;
+
+  private static final String FIELD_TYPES =
+      """
+      SELECT atttypid FROM pg_attribute JOIN pg_type t ON attrelid = t.typrelid
+      WHERE t.oid = ?::oid AND attnum > 0 AND NOT attisdropped ORDER BY attnum
       """;
 
   /**
@@ -155,13 +162,25 @@ public final class TypeCatalog {
     List<ColumnDefinition> definitions = new ArrayList<>();
     for (Described each : described) {
       String container = each.container();
-      List<String> parts =
-          container == null
-              ? List.of(each.base().name())
-              : Queries.texts(connection, PARTS, container);
-      definitions.add(each.definition(StyledText.of(Set.copyOf(parts))));
+      ServerStyle server = each.base().server();
+      definitions.add(
+          each.definition(
+              container == null
+                  ? new StyledText.Whole(Set.of(each.base().name()), server)
+                  : styledText(connection, container, server)));
     }
     return definitions;
+  }
+
+  private static StyledText styledText(Connection connection, String oid, ServerStyle server)
+      throws SQLException {
+    List<StyledText> fields = new ArrayList<>();
+    for (String field : Queries.texts(connection, FIELD_TYPES, oid)) {
+      fields.add(styledText(connection, field, server));
+    }
+    return fields.isEmpty()
+        ? new StyledText.Whole(Set.copyOf(Queries.texts(connection, PARTS, oid)), server)
+        : new StyledText.Composite(List.copyOf(fields));
   }
 
   /**
@@ -194,7 +213,8 @@ public final class TypeCatalog {
               row.getString(8),
               row.getInt(9),
               Set.of((String[]) row.getArray(12).getArray()),
-              row.getInt(14)),
+              row.getInt(14),
+              new ServerStyle(row.getString(16), row.getBoolean(17))),
           row.getInt(10) > 0,
           row.getString(13).charAt(0),
           row.getString(15));
@@ -229,7 +249,8 @@ public final class TypeCatalog {
       String category,
       int modifier,
       Set<String> labels,
-      int currencyScale) {
+      int currencyScale,
+      ServerStyle server) {
     PostgresConversion conversion(StyledText styled) {
       String castType = schema + "." + quotedName;
       if (category.equals("E")) {
@@ -242,7 +263,7 @@ public final class TypeCatalog {
         case "int4" -> new Numbers.Whole(Integer.SIZE, false);
         case "int8" -> new Numbers.Whole(Long.SIZE, false);
         case "numeric" -> Numbers.Decimal.of(modifier);
-        case "money" -> new Numbers.Money(currencyScale);
+        case "money" -> new Numbers.Money(currencyScale, server);
         case "float4" -> new Numbers.Floating(false);
         case "float8" -> new Numbers.Floating(true);
         case "text", "varchar", "citext" -> new Scalars.Text(castType, length, false);

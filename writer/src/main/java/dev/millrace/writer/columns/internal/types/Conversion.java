@@ -12,6 +12,14 @@ public interface Conversion {
   /** Returns Millrace's type for such values, which a history or another table gives them. */
   ColumnType valueType();
 
+  /**
+   * Whether versions before 2.0 gave such values a text column in a history. That column continues
+   * with the database's own text, because users' queries read it.
+   */
+  default boolean wasTextInHistories() {
+    return false;
+  }
+
   /** Returns the value to write, or null if the column cannot hold the cell's value. */
   @Nullable Object stored(Cell cell);
 
