@@ -46,14 +46,17 @@ record DatabaseSelection(List<String> patterns) {
   void writeTo(ConfigDraft draft, List<String> collections, List<String> excluded) {
     draft.set("source.databases", "all");
     if (!collections.isEmpty() || !patterns.contains(ANY)) {
-      draft.set(
-          "source.collections",
-          (collections.isEmpty() ? Stream.of(ANY) : collections.stream())
-              .flatMap(this::selected)
-              .distinct()
-              .toList());
+      draft.set("source.collections", selected(collections));
     }
     draft.set("source.exclude", excluded.stream().map(this::qualified).toList());
+  }
+
+  /** Returns the patterns for the values of {@code --collections}. */
+  List<String> selected(List<String> collections) {
+    return (collections.isEmpty() ? Stream.of(ANY) : collections.stream())
+        .flatMap(this::selected)
+        .distinct()
+        .toList();
   }
 
   /** Returns the patterns for one value of {@code --collections}. None reaches another database. */

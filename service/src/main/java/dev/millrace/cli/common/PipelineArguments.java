@@ -7,8 +7,10 @@ import dev.millrace.config.ConfigResult;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.internal.advice.Shell;
+import dev.millrace.model.CopyState;
 import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
+import dev.millrace.owner.OwnSource;
 import dev.millrace.settings.Addresses;
 import dev.millrace.settings.Passwords;
 import dev.millrace.source.PrivateFields.Field;
@@ -248,21 +250,44 @@ public final class PipelineArguments {
   }
 
   /**
-   * Refuses a new private field whose path begins with the name of one of these collections.
+   * Refuses names and new private fields that have another meaning than the user probably intends.
    *
    * @param earlier the private fields of the last run
    */
-  public void refuseAmbiguousFields(Set<Namespace> copied, List<Field> earlier) {
+  public void refuseAmbiguousNames(
+      Set<Namespace> copied, List<Field> earlier, Map<String, String> environment) {
     several()
         .ifPresent(it -> {
-          it.refuseAmbiguous(stripped(excluded), copied);
+          List<String> leftOut = leftOut();
+          it.refuseAmbiguous(leftOut, copied);
           it.refuseAmbiguous(privateFields.collections(), copied);
+          MistakenNames names =
+              new MistakenNames(it, leftOut.isEmpty() ? copied : withExcluded(environment));
+          names.refuseDatabases(leftOut);
+          names.refuseDatabases(privateFields.collections());
+          names.refuseLongerNames(stripped(collections), leftOut);
         });
     privateFields
-        .ambiguity(copied.stream().map(Namespace::collection).sorted().toList(), earlier)
+        .ambiguity(copied, several().isPresent(), earlier)
         .ifPresent(it -> {
           throw CommandFailure.usage(it);
         });
+  }
+
+  /** Lists the selected collections. Of the excluded ones, only whole databases stay unread. */
+  private Set<Namespace> withExcluded(Map<String, String> environment) {
+    PipelineArguments all = withoutSelection();
+    all.databases = databases;
+    all.collections = collections;
+    all.excluded = leftOut().stream().filter(it -> it.endsWith(".*")).toList();
+    MillraceConfig config = read(all.draft(environment));
+    return OwnSource.uuidsIn(
+            new Wiring(config).list(config.pipelines().getFirst(), CopyState.Edits.NONE))
+        .keySet();
+  }
+
+  private List<String> leftOut() {
+    return stripped(excluded).stream().filter(it -> !it.isEmpty()).toList();
   }
 
   /** Reads a value of {@code --reveal}, which names collections as the other options do. */
@@ -447,7 +472,7 @@ public final class PipelineArguments {
     } else {
       draft.set("source.uri", source);
     }
-    List<String> leftOut = stripped(excluded).stream().filter(it -> !it.isEmpty()).toList();
+    List<String> leftOut = leftOut();
     Optional<DatabaseSelection> several = several();
     if (several.isEmpty()) {
       draft.set("source.database", copied);

@@ -3,15 +3,17 @@ package dev.millrace.cli.common;
 import dev.millrace.config.ConfigDraft;
 import dev.millrace.config.ConfigProblem;
 import dev.millrace.internal.advice.Shell;
+import dev.millrace.model.NamePattern;
+import dev.millrace.model.Namespace;
 import dev.millrace.source.PrivateFields.Field;
 import dev.millrace.source.PrivateFields.Treatment;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -125,34 +127,64 @@ public final class PrivateOptions {
   }
 
   /**
-   * Explains the first new rule such as {@code users.email} that begins with the name of a
-   * collection. If the user has meant that collection, the rule hides nothing.
+   * Explains the first new rule such as {@code users.email} or {@code shop.users.email} that begins
+   * with the name of a collection or database. If the user has meant that, the rule hides nothing.
    *
    * @param earlier the rules of the last run. A collection that was created since then must not
    *     make them ambiguous
    */
-  Optional<String> ambiguity(Collection<String> collections, List<Field> earlier) {
+  Optional<String> ambiguity(
+      Set<Namespace> copied, boolean hasSeveralDatabases, List<Field> earlier) {
+    List<Namespace> sorted = copied.stream().sorted().toList();
     for (Treatment treatment : Treatment.values()) {
       for (String value : values(treatment)) {
         Field rule = FieldArgument.parse(value, treatment);
         if (FieldArgument.namesCollection(value) || earlier.contains(rule)) {
           continue;
         }
-        for (String name : collections) {
-          if (rule.path().startsWith(name + ".")) {
+        String path = rule.path();
+        String first = path.split("\\.", 2)[0];
+        for (Namespace it : sorted) {
+          String qualified = first + "." + it.collection();
+          if (path.startsWith(it.collection() + ".")) {
             return Optional.of(
-                "%s %s is ambiguous, because %s is a collection. For a field of that collection, write %s. For a nested field in all collections, write %s"
-                    .formatted(
-                        FieldArgument.optionOf(treatment),
-                        rule.path(),
-                        name,
-                        Shell.word(name + ":" + rule.path().substring(name.length() + 1)),
-                        Shell.word(FieldArgument.ALL + ":" + value.strip())));
+                explain(rule, value, it.collection(), "collection", it.collection()));
           }
+          if (path.startsWith(qualified + ".") && NamePattern.matches(first, it.database())) {
+            return Optional.of(
+                explain(
+                    rule,
+                    value,
+                    qualified,
+                    "collection",
+                    hasSeveralDatabases ? qualified : it.collection()));
+          }
+        }
+        if (hasSeveralDatabases
+            && !first.equals(path)
+            && sorted.stream().anyMatch(it -> NamePattern.matches(first, it.database()))) {
+          return Optional.of(explain(rule, value, first, "database", first + ".*"));
         }
       }
     }
     return Optional.empty();
+  }
+
+  /**
+   * @param name the beginning of the rule's path, which is also the name of a {@code kind}
+   * @param collections how a rule names that
+   */
+  private static String explain(
+      Field rule, String value, String name, String kind, String collections) {
+    return "%s %s is ambiguous, because %s is a %s. For a field of that %s, write %s. For a nested field in all collections, write %s"
+        .formatted(
+            FieldArgument.optionOf(rule.treatment()),
+            rule.path(),
+            name,
+            kind,
+            kind,
+            Shell.word(collections + ":" + rule.path().substring(name.length() + 1)),
+            Shell.word(FieldArgument.ALL + ":" + value.strip()));
   }
 
   /** Words an error below {@code source.private} for a user who has given options. */

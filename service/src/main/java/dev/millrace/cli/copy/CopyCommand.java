@@ -169,7 +169,8 @@ public final class CopyCommand implements Callable<Integer> {
     console.advice().about(pipeline.name());
     CopyCheck.Passed checked =
         new CopyCheck(config, revealed.stream().map(arguments::revealed).toList()).run(overwrite);
-    arguments.refuseAmbiguousFields(checked.collections(), checked.hiddenBefore());
+    arguments.refuseAmbiguousNames(
+        checked.collections(), checked.hiddenBefore(), console.environment());
     if (!checked.before().collections().keySet().containsAll(checked.collections())) {
       arguments.underNameOfCollections(console.environment()).ifPresent(this::refuseRevealingViews);
     }

@@ -77,6 +77,36 @@ class CopyDatabasesTest extends CopyFixture {
   }
 
   @Test
+  void refusesADatabaseInPlaceOfACollectionOrField() throws SQLException {
+    String name = south.getName();
+    assertThat(failed(2, "--databases", both, "--exclude", name)).contains(name + ".*");
+    assertThat(failed(2, "--databases", both, "--mask", name + ":name")).contains(name + ".*");
+    assertThat(failed(2, "--databases", both, "--mask", name + ".name")).contains(name + ".*:name");
+    for (String first : List.of(name, both)) {
+      assertThat(failed(2, "--databases", both, "--omit", first + ".users.name"))
+          .contains(first + ".users:name");
+    }
+    assertThat(failed(2, "--mask", database + ".users.name")).contains("users:name");
+    assertThat(Path.of(target)).doesNotExist();
+
+    copied("--databases", both, "--exclude", name + ".*");
+    assertThat(allRows()).contains("Ada").doesNotContain("Barbara");
+  }
+
+  @Test
+  void refusesANameThatAlsoMatchesTheEndOfAnother() throws SQLException {
+    south.getCollection("old.users").insertOne(document(1, "Grace"));
+    assertThat(failed(2, "--databases", both, "--collections", "users"))
+        .contains("--exclude '*.old.users'");
+    assertThat(failed(2, "--databases", both, "--exclude", "users")).contains("old.users");
+
+    copied("--databases", both, "--collections", "users", "--exclude", "*.old.users");
+    assertThat(allRows()).contains("Barbara").doesNotContain("Grace");
+    copied("--databases", both, "--collections", "users,old.users");
+    assertThat(allRows()).contains("Grace");
+  }
+
+  @Test
   void refusesNamesThatSelectNothingOrAreAmbiguous() {
     assertThat(failed(1, "--databases", both + ",nowhere")).contains("nowhere");
     assertThat(failed(1, "--databases", both, "--collections", "users,oders")).contains("oders");
