@@ -24,6 +24,8 @@ class ViewWrappersTest {
         .declines("geoPaths", "a view has no indexes")
         .declines("lacksPostImages", "rows are computed, and need no post-images")
         .declines("omitsDeletes", "views follow all operations")
+        .declines("hasSeveralDatabases", "views need one database")
+        .declines("collections", "only a pipeline with several databases lists them")
         .declines("readsViews", "it is always true")
         .declines("sample", "the reader of the views takes the sample")
         .check();
