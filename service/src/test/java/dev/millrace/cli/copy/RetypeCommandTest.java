@@ -229,6 +229,21 @@ class RetypeCommandTest extends CopyFixture {
   }
 
   @Test
+  void aTenantsTextColumnDoesNotWaitForPlaceholders() throws Exception {
+    usePostgres();
+    String[] both = {"--databases", database + "*"};
+    write(parcels, "n/a");
+    copied(both);
+    write(south.getCollection("parcels"), "N1", "N2");
+    copied(both);
+
+    write(south.getCollection("parcels"), 9, 10);
+    copied(both);
+    assertThat(sql("SELECT zip FROM %s_parcels ORDER BY zip".formatted(south.getName())))
+        .containsExactly("9", "10");
+  }
+
+  @Test
   void aTenantsTextColumnWaitsForTheOldestTenantsColumn() throws Exception {
     usePostgres();
     String[] both = {"--databases", database + "*"};

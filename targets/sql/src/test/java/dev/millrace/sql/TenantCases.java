@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -102,6 +103,59 @@ public abstract class TenantCases extends ColumnFixture {
             lines(
                 "SELECT code FROM west_orders UNION ALL SELECT code FROM north_orders UNION ALL SELECT code FROM south_orders WHERE id = '2' ORDER BY 1"))
         .containsExactly("8", "9", "a7");
+  }
+
+  /** Delivers equal orders, which are also the tenant's sample. */
+  private void arrive(String tenant, int orders, String fields) {
+    List<String> documents =
+        IntStream.range(0, orders).mapToObj(id -> "{_id: %d, %s}".formatted(id, fields)).toList();
+    samples.put(tenant, documents);
+    deliver(documents.stream().map(it -> order(tenant, it)).toArray(Change[]::new));
+  }
+
+  @Test
+  void takesAWiderTypeOnlyFromANamesakeWithEnoughValues() {
+    open(tenants("{flatten: 1, child_tables: ['items']}"));
+    arrive("a", 1, "qty: [1], visits: {'2026-01-01': 1, '2026-01-02': 2}, items: [{n: 'few'}]");
+    arrive("b", 20, "qty: 2, visits: 3, items: [{n: 1}]");
+    arrive("c", 19, "qty: 2, visits: 3, items: [{n: 1}]");
+    assertThat(types("qty")).containsExactly("a_orders|json", "b_orders|number", "c_orders|json");
+    assertThat(types("visits")).contains("b_orders|number", "c_orders|json");
+    assertThat(types("n")).contains("b_orders__items|number", "c_orders__items|text");
+  }
+
+  @Test
+  void followsTheNextNamesakeIfTheOldestHasOnlyPlaceholders() {
+    open(tenants("{}"));
+    arrive("a", 1, "total: null");
+    arrive("b", 1, "total: 'n/a'");
+    arrive("c", 1, "total: null");
+    arrive("d", 1, "total: 5");
+    assertThat(types("total"))
+        .containsExactly("a_orders|number", "b_orders|text", "c_orders|number", "d_orders|number");
+  }
+
+  @Test
+  void keepsTextThatHasOnlyWholeNumbers() {
+    open(tenants("{}"));
+    arrive("a", 1, "zip: 10115, at: {$date: '2026-01-01T00:00:00Z'}");
+    arrive("b", 1, "zip: '10115', at: '2026-01-02'");
+    assertThat(types("zip")).containsExactly("a_orders|number", "b_orders|text");
+    assertThat(types("at")).containsExactly("a_orders|timestamp", "b_orders|timestamp");
+  }
+
+  /** The damaged record stops any statement that reads it. */
+  @Test
+  void readsOnlyTheNewFieldsRecordsOfYoungerTenants() {
+    open(tenants("{}"));
+    List.of("a", "b", "c", "d", "e", "f").forEach(it -> arrive(it, 1, "other: 1"));
+    arrive("a", 1, "paid: null");
+    arrive("d", 1, "deleted: null, paid: true");
+    execute(
+        "UPDATE millrace_columns SET type = 'unread' WHERE table_name = 'f_orders' AND field_path = 'other'");
+    arrive("e", 1, "deleted: null, paid: null");
+    assertThat(types("paid"))
+        .containsExactly("a_orders|boolean", "d_orders|boolean", "e_orders|boolean");
   }
 
   @Test

@@ -76,7 +76,7 @@ public final class ColumnChooser {
     ColumnPlan own = planner.plan(columns, cells, replacesAll);
     NamesakeColumns namesakes =
         own.fields().isEmpty() ? NamesakeColumns.NONE : new NamesakeColumns(columns, others.get());
-    ColumnPlan plan = namesakes.applyTo(own, columns, () -> planner.examined(columns, cells));
+    ColumnPlan plan = namesakes.applyTo(own, columns, planner.examined(columns, cells));
     Map<String, ColumnType> fields = new LinkedHashMap<>(plan.fields());
     fieldColumns.forEach(it -> fields.remove(it.field()));
     // The column id stores some keys in quotes or as JSON, for example the string "7", to

@@ -97,7 +97,7 @@ public final class ColumnPlanner {
     FieldSurvey survey = new FieldSurvey(table::isRequired);
     rows.forEach(row -> survey.add(row, 1));
     List<FieldSurvey.Field> fieldsOfRows = survey.fields();
-    sampledRows(table).forEach(row -> survey.add(row, SAMPLE_WEIGHT));
+    sampledRows(table, table.namespace()).forEach(row -> survey.add(row, SAMPLE_WEIGHT));
     ColumnPlan plan = choose(table, isNew ? survey.fields() : fieldsOfRows, isNew);
     return new ColumnPlan(
         plan.fields(), plan.maps(), plan.found(), survey.fractions(), plan.untyped());
@@ -222,20 +222,19 @@ public final class ColumnPlanner {
                 .anyMatch(it -> table.isBesideId(it) && table.column(it).isPresent()));
   }
 
-  /** Returns all rows that {@link #plan} examines: these, and those of the collection's sample. */
-  public Stream<List<Cell>> examined(TableColumns table, List<List<Cell>> rows) {
-    return Stream.concat(rows.stream(), sampledRows(table));
+  /** Returns the rows that {@link #plan} examines, and the means to sample other tenants. */
+  public TenantSample examined(TableColumns table, List<List<Cell>> rows) {
+    return new TenantSample(table.namespace(), rows, it -> sampledRows(table, it));
   }
 
-  private Stream<List<Cell>> sampledRows(TableColumns table) {
-    return samples.of(table.namespace()).stream()
+  private Stream<List<Cell>> sampledRows(TableColumns table, Namespace collection) {
+    return samples.of(collection).stream()
         .flatMap(document -> {
           try {
-            return table.rowsOf(
-                reader.read(table.namespace(), document.bytes(), document.offset()));
+            return table.rowsOf(reader.read(collection, document.bytes(), document.offset()));
           } catch (MalformedBsonException e) {
             // Skip the malformed document here. It becomes a dead letter when a batch delivers it.
-            LOG.debug("the sample of {} has a document that is not valid BSON", table.namespace());
+            LOG.debug("the sample of {} has a document that is not valid BSON", collection);
             return Stream.empty();
           }
         });

@@ -1,10 +1,9 @@
 package dev.millrace.writer.columns;
 
-import dev.millrace.table.Cell;
+import dev.millrace.model.Namespace;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.FieldRules;
-import dev.millrace.table.internal.FlattenedObject;
-import dev.millrace.table.internal.NullValue;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -13,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -27,12 +26,18 @@ public final class NamesakeColumns {
   /** The columns of a table whose collection is the only one of its name. */
   public static final NamesakeColumns NONE = new NamesakeColumns();
 
+  /** How many namesakes of a field are considered. Each can cost a sample of its collection. */
+  public static final int CONSIDERED = 3;
+
   private final Map<String, String> namesByField = new HashMap<>();
   private final Set<String> names = new HashSet<>();
-  private final Map<String, FieldColumn> typedByField = new HashMap<>();
+  private final Map<String, List<Typed>> typedByField = new HashMap<>();
 
   /** The table of a collection with the same name, or its child table for the same array. */
-  public record Table(FieldRules rules, List<FieldColumn> columns) {}
+  public record Table(Namespace collection, FieldRules rules, List<FieldColumn> columns) {}
+
+  /** A namesake that has got its type from values. */
+  private record Typed(Namespace collection, FieldColumn column) {}
 
   private NamesakeColumns() {}
 
@@ -58,7 +63,9 @@ public final class NamesakeColumns {
           namesByField.put(field, column.name());
         }
         if (!column.isUntyped() && !column.isDeclared()) {
-          typedByField.putIfAbsent(field, column);
+          typedByField
+              .computeIfAbsent(field, _ -> new ArrayList<>())
+              .add(new Typed(other.collection(), column));
         }
       }
     }
@@ -68,9 +75,14 @@ public final class NamesakeColumns {
     return field.equals(FieldRules.ID) || field.equals(FieldRules.ID_AS_TEXT);
   }
 
-  /** Whether younger tables could not change the name or the type of this field's column. */
-  public boolean decides(String field) {
-    return isId(field) || (namesByField.containsKey(field) && typedByField.containsKey(field));
+  /** Whether younger tables could not change the name of this field's column. */
+  public boolean decidesName(String field) {
+    return isId(field) || namesByField.containsKey(field);
+  }
+
+  /** Whether younger tables need not be read for the type of this field's column. */
+  public boolean decidesType(String field) {
+    return isId(field) || typedByField.containsKey(field);
   }
 
   Optional<String> nameOf(String field) {
@@ -82,40 +94,58 @@ public final class NamesakeColumns {
     return names;
   }
 
-  /** Returns the type of the field's oldest namesake that has got one from values. */
-  public Optional<ColumnType> typeOf(String field) {
-    return Optional.ofNullable(typedByField.get(field)).map(FieldColumn::type);
+  /** Returns the type for a field that has always been null. */
+  public Optional<ColumnType> typeOf(String field, TenantSample sample) {
+    return followed(field, NamesakeColumns::isWide, sample.withoutOwnValues())
+        .map(FieldColumn::type);
+  }
+
+  /** Whether such a column holds the values of other types too, but compares them wrongly. */
+  private static boolean isWide(ColumnType type) {
+    return type.accepts(ColumnType.TEXT);
+  }
+
+  /** Returns the oldest namesake, but passes over wider ones that only stray values have typed. */
+  private Optional<FieldColumn> followed(
+      String field, Predicate<ColumnType> isWider, TenantSample sample) {
+    return typedByField.getOrDefault(field, List.of()).stream()
+        .limit(CONSIDERED)
+        .filter(it -> !isWider.test(it.column().type()) || sample.hasWeight(it.collection(), field))
+        .map(Typed::column)
+        .findFirst();
   }
 
   /**
    * Gives the planned columns the types of their namesakes, if these hold all sampled values. An
    * object that its namesake stores whole, as a map, is stored so here too.
-   *
-   * @param sample the rows that the plan was made for, and a sample of the collection
    */
-  public ColumnPlan applyTo(
-      ColumnPlan plan, TableColumns table, Supplier<Stream<List<Cell>>> sample) {
+  public ColumnPlan applyTo(ColumnPlan plan, TableColumns table, TenantSample sample) {
+    Set<String> untyped = new HashSet<>(plan.untyped());
     Set<String> maps = new HashSet<>(plan.maps());
     Map<String, ColumnType> fields = new LinkedHashMap<>();
     plan.fields()
         .forEach((field, own) -> {
-          Optional<String> map = outermostMap(field, table);
+          Optional<String> map = outermostMap(field, table, sample);
           if (map.isPresent()) {
             maps.add(map.get());
             fields.put(map.get(), ColumnType.JSON);
+            untyped.remove(map.get());
+          } else if (untyped.contains(field)) {
+            Optional<ColumnType> type = typeOf(field, sample);
+            fields.put(field, type.orElse(own));
+            type.ifPresent(_ -> untyped.remove(field));
           } else {
             fields.put(field, maps.contains(field) ? own : type(field, own, sample));
           }
         });
     maps.removeIf(it -> !fields.containsKey(it) && table.column(it).isEmpty());
-    Set<String> untyped = new HashSet<>(plan.untyped());
-    untyped.removeAll(typedByField.keySet());
+
     return new ColumnPlan(fields, maps, plan.found(), plan.fractions(), untyped);
   }
 
   /** As {@link #applyTo}, for the result of {@link ColumnPlanner#firstTypes}. */
   public Map<FieldColumn, Optional<ColumnType>> applyToFirstTypes(
-      Map<FieldColumn, Optional<ColumnType>> types, Supplier<Stream<List<Cell>>> sample) {
+      Map<FieldColumn, Optional<ColumnType>> types, TenantSample sample) {
     Map<FieldColumn, Optional<ColumnType>> applied = new LinkedHashMap<>(types);
     applied.replaceAll((column, own) -> own.map(it -> type(column.field(), it, sample)));
     return applied;
@@ -125,33 +155,25 @@ public final class NamesakeColumns {
    * Returns the field, or an object around it, whose namesake is a map. An object that already has
    * columns stays flattened, because a new column for it would need a snapshot.
    */
-  private Optional<String> outermostMap(String field, TableColumns table) {
+  private Optional<String> outermostMap(String field, TableColumns table, TenantSample sample) {
     if (table.isRequired(field)) {
       return Optional.empty();
     }
     return Stream.concat(FieldPaths.parents(field).stream(), Stream.of(field))
-        .filter(it -> typedByField.containsKey(it) && typedByField.get(it).isMap())
+        .filter(it ->
+            typedByField.getOrDefault(it, List.of()).stream()
+                .anyMatch(other -> other.column().isMap()))
         .filter(it -> table.column(it).isEmpty() && !table.hasColumnsInside(it))
         .filter(it -> table.rules().type(table.path(it), ColumnType.JSON) == ColumnType.JSON)
+        .filter(it ->
+            followed(it, NamesakeColumns::isWide, sample).filter(FieldColumn::isMap).isPresent())
         .min(Comparator.comparingInt(String::length));
   }
 
-  private ColumnType type(String field, ColumnType own, Supplier<Stream<List<Cell>>> sample) {
-    return typeOf(field)
-        .filter(type ->
-            type == own
-                || sample
-                    .get()
-                    .flatMap(List::stream)
-                    .filter(cell -> cell.field().equals(field))
-                    .allMatch(cell -> holds(new FieldColumn(field, field, type), cell)))
+  private ColumnType type(String field, ColumnType own, TenantSample sample) {
+    return followed(field, it -> isWide(it) && !own.accepts(it), sample)
+        .map(FieldColumn::type)
+        .filter(it -> it == own || sample.fits(new FieldColumn(field, field, it)))
         .orElse(own);
-  }
-
-  private static boolean holds(FieldColumn column, Cell cell) {
-    return cell.value() instanceof NullValue
-        || cell.value() instanceof FlattenedObject
-        || column.type().accepts(cell.type())
-        || TextValues.fitted(column, cell) != null;
   }
 }

@@ -251,7 +251,8 @@ final class IcebergCheck {
     byName
         .computeIfAbsent(collection.collection(), _ -> new ArrayList<>())
         .add(
-            new NamesakeColumns.Table(settings.tables().columns().rules().of(collection), columns));
+            new NamesakeColumns.Table(
+                collection, settings.tables().columns().rules().of(collection), columns));
   }
 
   /** Unlike the other settings, {@code partition_by} names columns instead of fields. */

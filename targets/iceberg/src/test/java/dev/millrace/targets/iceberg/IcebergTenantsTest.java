@@ -13,6 +13,7 @@ import dev.millrace.targets.iceberg.settings.IcebergNames;
 import dev.millrace.targets.iceberg.table.StoredJson;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.BeforeEach;
@@ -77,6 +78,28 @@ class IcebergTenantsTest extends LakeFixture {
     assertThat(lake.column("north_orders", "is_gift_")).containsExactly("snake");
     assertThat(type("north_orders", "paid")).isEqualTo("boolean");
     assertNothingToUpgrade();
+  }
+
+  @Test
+  void takesNoWiderTypeFromOneStrayDocument() {
+    start(lake.open(tenants()));
+    commit(order("trial", "{_id: 1, paid: 'soon'}"));
+    commit(
+        IntStream.range(0, 20)
+            .mapToObj(id -> order("acme", "{_id: %d, paid: true}".formatted(id)))
+            .toArray(Change[]::new));
+
+    assertThat(type("acme_orders", "paid")).isEqualTo("boolean");
+  }
+
+  @Test
+  void keepsTextThatHasOnlyWholeNumbers() {
+    start(lake.open(tenants()));
+    commit(order("north", "{_id: 1, zip: 10115}"));
+    commit(order("south", "{_id: 1, zip: '10115'}"));
+    commit(order("south", "{_id: 2, zip: '01067'}"));
+
+    assertThat(lake.column("south_orders", "zip")).containsExactlyInAnyOrder("10115", "01067");
   }
 
   @Test

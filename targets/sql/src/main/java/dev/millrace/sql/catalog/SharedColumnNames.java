@@ -3,11 +3,12 @@ package dev.millrace.sql.catalog;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.ColumnRules;
 import dev.millrace.table.ColumnType;
+import dev.millrace.table.FieldRules;
 import dev.millrace.writer.columns.FieldColumn;
 import dev.millrace.writer.columns.NamesakeColumns;
 import dev.millrace.writer.columns.TableColumns;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,12 +19,15 @@ import java.util.Set;
  */
 final class SharedColumnNames {
   private final ColumnRules rules;
-  private final Map<Group, Set<NamesakeColumns.Table>> groups = new HashMap<>();
+  private final Map<Group, Map<Naming, NamesakeColumns.Table>> groups = new HashMap<>();
 
   /**
    * @param prefix for a child table, the array's path and a dot; otherwise empty
    */
   private record Group(String collection, String prefix) {}
+
+  /** A thousand tenants that name a field alike need only one entry. */
+  private record Naming(FieldRules rules, String field, String name) {}
 
   SharedColumnNames(ColumnRules rules) {
     this.rules = rules;
@@ -31,19 +35,22 @@ final class SharedColumnNames {
 
   void add(Namespace collection, String prefix, String field, String name) {
     group(collection, prefix)
-        .add(
+        .putIfAbsent(
+            new Naming(rules.of(collection), field, name),
             new NamesakeColumns.Table(
-                rules.of(collection), List.of(new FieldColumn(field, name, ColumnType.TEXT))));
+                collection,
+                rules.of(collection),
+                List.of(new FieldColumn(field, name, ColumnType.TEXT))));
   }
 
   NamesakeColumns of(Namespace collection, String table, String prefix) {
     return new NamesakeColumns(
         new TableColumns(collection, table, prefix, rules.of(collection), List.of(), Set.of()),
-        List.copyOf(group(collection, prefix)));
+        List.copyOf(group(collection, prefix).values()));
   }
 
-  private Set<NamesakeColumns.Table> group(Namespace collection, String prefix) {
+  private Map<Naming, NamesakeColumns.Table> group(Namespace collection, String prefix) {
     return groups.computeIfAbsent(
-        new Group(collection.collection(), prefix), _ -> new LinkedHashSet<>());
+        new Group(collection.collection(), prefix), _ -> new LinkedHashMap<>());
   }
 }

@@ -2,26 +2,30 @@ package dev.millrace.sql.retype;
 
 import dev.millrace.json.MalformedBsonException;
 import dev.millrace.model.CopyState;
-import dev.millrace.model.RawValue;
+import dev.millrace.model.Namespace;
 import dev.millrace.sql.state.NamesakeTables;
 import dev.millrace.sql.state.RelatedTables;
 import dev.millrace.sql.state.TypeNote;
 import dev.millrace.sql.table.TypeWatch;
+import dev.millrace.table.Cell;
 import dev.millrace.table.CellReader;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.FieldRules;
 import dev.millrace.writer.columns.FieldColumn;
 import dev.millrace.writer.columns.FieldValues;
+import dev.millrace.writer.columns.NamesakeColumns;
 import dev.millrace.writer.columns.TableColumns;
+import dev.millrace.writer.columns.TenantSample;
 import java.sql.SQLException;
 import java.util.EnumMap;
-import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -168,7 +172,8 @@ final class ColumnCheck {
 
   /**
    * A column can have a wide type only so that a query over all tenants works. If it holds its
-   * values, it can wait until the oldest tenant's column has changed.
+   * values, it can wait until the oldest tenant's column has changed. A tenant with only stray
+   * values does not count.
    */
   private static boolean agreesWithOldestTenant(StoredColumn stored) throws SQLException {
     if (!stored.source().hasSeveralDatabases()) {
@@ -179,31 +184,45 @@ final class ColumnCheck {
         tables.olderThan(stored.tableColumns()).stream()
             .filter(it -> stored.source().replicates(it.collection(), CopyState.Edits.NONE))
             .toList();
-    Map<String, List<FieldColumn>> columns = tables.columnsOf(older);
-    return older.stream()
-        .flatMap(it -> columns.getOrDefault(it.table(), List.of()).stream())
-        .filter(it -> it.field().equals(stored.column().field()) && !it.isUntyped())
+    String field = stored.column().field();
+    Map<String, List<FieldColumn>> columns = tables.columnsOf(older, Set.of(field));
+    Map<Namespace, ColumnType> types = new LinkedHashMap<>();
+    for (NamesakeTables.Namesake other : older) {
+      columns.getOrDefault(other.table(), List.of()).stream()
+          .filter(it -> !it.isUntyped())
+          .forEach(it -> types.put(other.collection(), it.type()));
+    }
+    if (!types.containsValue(stored.column().type())) {
+      return false;
+    }
+    TenantSample sample =
+        new TenantSample(stored.collection(), List.of(), it -> sampledRows(stored, it).stream());
+    return types.keySet().stream()
+        .limit(NamesakeColumns.CONSIDERED)
+        .filter(it -> sample.hasWeight(it, field))
         .findFirst()
-        .filter(it -> it.type() == stored.column().type())
+        .filter(it -> types.get(it) == stored.column().type())
         .isPresent();
   }
 
   /** The rows show that all values look alike, so a sample suffices to show their BSON type. */
   private static Set<ColumnType> typesInSample(StoredColumn stored) {
+    return sampledRows(stored, stored.collection()).stream()
+        .flatMap(List::stream)
+        .filter(it -> it.field().equals(stored.column().field()))
+        .map(Cell::type)
+        .collect(Collectors.toSet());
+  }
+
+  private static List<List<Cell>> sampledRows(StoredColumn stored, Namespace collection) {
     CellReader reader = new CellReader(stored.parts().config().columns().rules());
     TableColumns table = stored.tableColumns();
-    Set<ColumnType> types = EnumSet.noneOf(ColumnType.class);
     try {
-      for (RawValue document : stored.source().sample(stored.collection())) {
-        table
-            .rowsOf(reader.read(stored.collection(), document.bytes(), document.offset()))
-            .flatMap(List::stream)
-            .filter(it -> it.field().equals(stored.column().field()))
-            .forEach(it -> types.add(it.type()));
-      }
-      return types;
+      return stored.source().sample(collection).stream()
+          .flatMap(it -> table.rowsOf(reader.read(collection, it.bytes(), it.offset())))
+          .toList();
     } catch (MalformedBsonException e) {
-      return Set.of();
+      return List.of();
     }
   }
 

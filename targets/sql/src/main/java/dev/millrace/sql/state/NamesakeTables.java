@@ -9,9 +9,11 @@ import dev.millrace.writer.columns.TableColumns;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Finds in the records the tables that other databases have for a collection of the same name.
@@ -71,18 +73,34 @@ public record NamesakeTables(Dialect dialect, Connection connection) {
 
   /** Returns the recorded columns of these tables, by table. */
   public Map<String, List<FieldColumn>> columnsOf(List<Namesake> tables) throws SQLException {
+    return columnsWhere(tables, "");
+  }
+
+  /** As {@link #columnsOf(List)}, for these fields alone. */
+  public Map<String, List<FieldColumn>> columnsOf(List<Namesake> tables, Set<String> fields)
+      throws SQLException {
+    return columnsWhere(
+        tables,
+        "field_path IN (%s) AND"
+            .formatted(String.join(", ", Collections.nCopies(fields.size(), "?"))),
+        fields.stream().map(dialect::storable).toArray());
+  }
+
+  private Map<String, List<FieldColumn>> columnsWhere(
+      List<Namesake> tables, String condition, Object... parameters) throws SQLException {
     ColumnCatalog catalog = new ColumnCatalog(dialect, connection);
     Map<String, List<FieldColumn>> columns = new HashMap<>();
     ManyIds.select(
         connection,
-        "SELECT field_path, column_name, type, is_map, table_name FROM %s WHERE table_name IN"
-            .formatted(dialect.quoted(ColumnCatalog.NAME)),
+        "SELECT field_path, column_name, type, is_map, table_name FROM %s WHERE %s table_name IN"
+            .formatted(dialect.quoted(ColumnCatalog.NAME), condition),
         tables.stream().map(Namesake::table).toList(),
         "ORDER BY position",
         row ->
             columns
                 .computeIfAbsent(row.getString(5), _ -> new ArrayList<>())
-                .add(row.getBoolean(4) ? catalog.column(row).asMap() : catalog.column(row)));
+                .add(row.getBoolean(4) ? catalog.column(row).asMap() : catalog.column(row)),
+        parameters);
     return columns;
   }
 }

@@ -12,18 +12,23 @@ import dev.millrace.table.ColumnType;
 import dev.millrace.writer.columns.ColumnPlan;
 import dev.millrace.writer.columns.ColumnPlanner;
 import dev.millrace.writer.columns.FieldColumn;
+import dev.millrace.writer.columns.FieldPaths;
 import dev.millrace.writer.columns.NamesakeColumns;
 import dev.millrace.writer.columns.TableColumns;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,6 +49,18 @@ public final class TenantColumns {
 
   /** The collections with an untyped column whose namesake has just got a type. */
   private final Set<Namespace> awaitingTypes = new TreeSet<>();
+
+  /**
+   * The fields that have a type in no tenant, each with a collection that has its column. The next
+   * tenant with a null there then needs no search through all others.
+   */
+  private final Map<SharedField, Namespace> alwaysNull = new HashMap<>();
+
+  private record SharedField(String collection, String path) {
+    SharedField(TableColumns table, String field) {
+      this(table.namespace().collection(), table.path(field));
+    }
+  }
 
   /** Creates the planned columns. */
   @FunctionalInterface
@@ -89,9 +106,7 @@ public final class TenantColumns {
       typed.removeAll(plan.untyped());
       NamesakeColumns namesakes = read(table, plan.fields().keySet(), typed);
       creation.run(
-          rows.isEmpty()
-              ? plan
-              : namesakes.applyTo(plan, table, () -> planner.examined(table, rows)),
+          rows.isEmpty() ? plan : namesakes.applyTo(plan, table, planner.examined(table, rows)),
           namesakes);
     });
   }
@@ -111,7 +126,7 @@ public final class TenantColumns {
           table,
           rows.isEmpty()
               ? types
-              : namesakes.applyToFirstTypes(types, () -> planner.examined(table, rows)));
+              : namesakes.applyToFirstTypes(types, planner.examined(table, rows)));
     });
   }
 
@@ -132,7 +147,8 @@ public final class TenantColumns {
       NamesakeColumns namesakes =
           read(table, columns.stream().map(FieldColumn::field).toList(), List.of());
       for (FieldColumn column : columns) {
-        Optional<ColumnType> type = namesakes.typeOf(column.field());
+        Optional<ColumnType> type =
+            namesakes.typeOf(column.field(), planner.examined(table, List.of()));
         if (type.isPresent() && !untyped.offer(table, column, type.get())) {
           LOG.info(
               "column {} of table {} has no values and stays text, because a view or another session uses it. In other databases its type is {}, so a query over all of them must cast it",
@@ -152,6 +168,7 @@ public final class TenantColumns {
     if (fields.isEmpty() || !options.declared().hasSeveralDatabases()) {
       return NamesakeColumns.NONE;
     }
+    typed.forEach(it -> alwaysNull.remove(new SharedField(table, it)));
     List<Namesake> others =
         tables.of(table).stream()
             .filter(it -> options.declared().replicates(it.collection(), CopyState.Edits.NONE))
@@ -159,23 +176,60 @@ public final class TenantColumns {
     if (others.isEmpty()) {
       return NamesakeColumns.NONE;
     }
-    // The oldest table usually has all fields, which saves reading those of a thousand tenants.
-    NamesakeColumns oldest = columnsOf(table, others.subList(0, 1), typed);
-    return others.size() == 1 || fields.stream().allMatch(oldest::decides)
-        ? oldest
-        : columnsOf(table, others, typed);
+    // The oldest tables usually have all fields, which saves reading those of a thousand tenants.
+    List<Namesake> oldest = others.stream().limit(NamesakeColumns.CONSIDERED).toList();
+    List<Namesake> younger = others.subList(oldest.size(), others.size());
+    Set<Namespace> withNulls =
+        fields.stream()
+            .map(it -> alwaysNull.get(new SharedField(table, it)))
+            .filter(Objects::nonNull)
+            .collect(Collectors.toSet());
+    List<Namesake> likely =
+        Stream.concat(
+                oldest.stream(), younger.stream().filter(it -> withNulls.contains(it.collection())))
+            .toList();
+    Map<String, List<FieldColumn>> byTable = new HashMap<>(tables.columnsOf(likely));
+    NamesakeColumns found = namesakes(table, likely, byTable, typed);
+    List<String> undecided =
+        fields.stream()
+            .filter(it ->
+                !found.decidesName(it)
+                    || !(found.decidesType(it)
+                        || alwaysNull.containsKey(new SharedField(table, it))))
+            .toList();
+    if (undecided.isEmpty()) {
+      return found;
+    }
+    // A namesake can store an object around the field as a map.
+    Set<String> wanted = new HashSet<>(undecided);
+    undecided.forEach(it -> wanted.addAll(FieldPaths.parents(it)));
+    tables.columnsOf(younger, wanted).forEach(byTable::putIfAbsent);
+    NamesakeColumns ofFields = namesakes(table, others, byTable, typed);
+    undecided.stream()
+        .filter(it -> !ofFields.decidesType(it) && !typed.contains(it))
+        .forEach(it -> alwaysNull.put(new SharedField(table, it), table.namespace()));
+    if (fields.stream().allMatch(ofFields::decidesName)) {
+      return ofFields;
+    }
+    // This is the first tenant with the field, whose column must avoid the names of all others.
+    byTable.putAll(tables.columnsOf(younger));
+    return namesakes(table, others, byTable, typed);
   }
 
-  private NamesakeColumns columnsOf(
-      TableColumns table, List<Namesake> others, Collection<String> typed) throws SQLException {
-    Map<String, List<FieldColumn>> byTable = tables.columnsOf(others);
+  private NamesakeColumns namesakes(
+      TableColumns table,
+      List<Namesake> others,
+      Map<String, List<FieldColumn>> byTable,
+      Collection<String> typed) {
     List<NamesakeColumns.Table> found = new ArrayList<>();
     for (Namesake other : others) {
       List<FieldColumn> columns = byTable.getOrDefault(other.table(), List.of());
       if (columns.stream().anyMatch(it -> it.isUntyped() && typed.contains(it.field()))) {
         awaitingTypes.add(other.collection());
       }
-      found.add(new NamesakeColumns.Table(options.rules().of(other.collection()), columns));
+      found.add(
+          new NamesakeColumns.Table(
+              other.collection(), options.rules().of(other.collection()), columns));
     }
     return new NamesakeColumns(table, found);
   }

@@ -91,7 +91,9 @@ final class TenantTables {
         .sorted(Comparator.comparingLong(it -> it.getValue().createdMillis()))
         .map(it ->
             new NamesakeColumns.Table(
-                settings.tables().columns().rules().of(it.getKey()), it.getValue().columns()))
+                it.getKey(),
+                settings.tables().columns().rules().of(it.getKey()),
+                it.getValue().columns()))
         .toList();
   }
 
