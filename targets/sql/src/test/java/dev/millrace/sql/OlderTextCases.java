@@ -101,7 +101,7 @@ public abstract class OlderTextCases extends ColumnFixture {
     assertThat(warnings("POSTPONED")).contains("table orders need a full load", "orders__items");
     assertThat(sink.parts().suspended()).isEmpty();
     restart(options);
-    assertThat(hasPostponedChanges()).isFalse();
+    assertThat(lines("SELECT change FROM millrace_postponed")).isEmpty();
   }
 
   @Test
