@@ -153,6 +153,7 @@ final class StorageSink extends TableWriter implements ColumnCounts {
   }
 
   private Owners load(Optional<Checkpoint> stored) {
+    tables.settleFormat();
     Owners owners = Owners.read(tables.ownerStore(), stored);
     tables.load(owners);
     return owners;

@@ -6,6 +6,7 @@ import dev.millrace.internal.log.Warning;
 import dev.millrace.internal.time.RecentTimes;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CommitPoint;
+import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
@@ -29,6 +30,7 @@ import dev.millrace.writer.catalog.DropsAndRenames;
 import dev.millrace.writer.catalog.ExistingRows;
 import dev.millrace.writer.catalog.TableCatalog;
 import dev.millrace.writer.catalog.TableEntries;
+import dev.millrace.writer.internal.PipelineFormat;
 import dev.millrace.writer.internal.StorageOwners;
 import dev.millrace.writer.records.RowRecords;
 import dev.millrace.writer.rows.MissingValueCounts;
@@ -45,6 +47,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -142,6 +145,16 @@ final class StorageTables implements Tables<RuntimeException> {
 
   Set<Namespace> collections() {
     return entries.all().keySet();
+  }
+
+  /** Call it after this instance has taken over the pipeline. */
+  void settleFormat() {
+    Predicate<Namespace> replicates =
+        it -> options.columns().declared().replicates(it, CopyState.Edits.NONE);
+    calls
+        .storage()
+        .formats()
+        .ifPresent(it -> PipelineFormat.settle(it, records, entries.pipeline(), replicates));
   }
 
   /**

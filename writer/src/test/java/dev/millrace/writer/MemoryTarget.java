@@ -11,11 +11,13 @@ import dev.millrace.writer.storage.Blame;
 import dev.millrace.writer.storage.RowBatch;
 import dev.millrace.writer.storage.TableEntry;
 import dev.millrace.writer.storage.TableStorage;
+import dev.millrace.writer.storage.internal.NativeStorage;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -43,6 +45,11 @@ final class MemoryTarget implements TableTarget {
   volatile int maxBytes = Integer.MAX_VALUE;
   volatile TableOptions options = TableOptions.USUAL;
 
+  volatile Optional<Boolean> nativeSetting = Optional.empty();
+
+  /** Whether each table is native. A table gets its pipeline's format when it is created. */
+  final Map<String, Boolean> formats = new ConcurrentHashMap<>();
+
   @Override
   public String type() {
     return "memory";
@@ -66,8 +73,29 @@ final class MemoryTarget implements TableTarget {
         .toList();
   }
 
-  private final class Memory implements TableStorage {
+  private final class Memory implements TableStorage, NativeStorage {
     private boolean isWriting;
+    private boolean isNative;
+
+    @Override
+    public Optional<NativeStorage> formats() {
+      return Optional.of(this);
+    }
+
+    @Override
+    public Optional<Boolean> nativeSetting() {
+      return nativeSetting;
+    }
+
+    @Override
+    public Optional<Boolean> isNativeTable(String table) {
+      return Optional.ofNullable(formats.get(table));
+    }
+
+    @Override
+    public void useFormat(boolean next) {
+      isNative = next;
+    }
 
     @Override
     public Set<String> listTables() {
@@ -78,6 +106,7 @@ final class MemoryTarget implements TableTarget {
     public void createTable(String table) {
       requireWritable(table);
       stored.putIfAbsent(table, new ConcurrentSkipListMap<>());
+      formats.putIfAbsent(table, isNative);
     }
 
     private void requireWritable(String table) {
@@ -93,6 +122,7 @@ final class MemoryTarget implements TableTarget {
 
     @Override
     public void dropTable(String table) {
+      formats.remove(table);
       stored.remove(table);
     }
 

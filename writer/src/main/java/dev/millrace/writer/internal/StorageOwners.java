@@ -13,6 +13,7 @@ import dev.millrace.writer.storage.TableEntry;
 import dev.millrace.writer.storage.internal.OwnerRecords;
 import dev.millrace.writer.storage.internal.OwnerRecords.Entry;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -21,6 +22,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -113,7 +115,7 @@ public final class StorageOwners implements OwnerStore {
 
   @Override
   public void register(Writer self) {
-    String id = PIPELINE + pipeline;
+    String id = idOfWriter(pipeline);
     Map<String, Entry> stored;
     do {
       stored = byId(records.readAll());
@@ -125,14 +127,25 @@ public final class StorageOwners implements OwnerStore {
     isRegistered = true;
   }
 
-  /** Deletes the pipeline's record. */
+  /** Deletes the pipeline's records. Its format is used only while it is registered. */
   void unregister() {
-    records.delete(PIPELINE + pipeline);
+    records.delete(idOfWriter(pipeline));
+    PipelineFormat.delete(records, pipeline);
+  }
+
+  static String idOfWriter(String pipeline) {
+    return PIPELINE + pipeline;
+  }
+
+  static Stream<Claim> claimsAmong(Collection<Entry> entries) {
+    return entries.stream()
+        .filter(it -> it.id().startsWith(TABLE))
+        .map(it -> Claim.of(it.content()));
   }
 
   @Override
   public void amend(String run, Writer next) {
-    for (Entry it : records.read(Set.of(PIPELINE + pipeline))) {
+    for (Entry it : records.read(Set.of(idOfWriter(pipeline)))) {
       if (Writer.of(it.content()).run().equals(run)) {
         records.write(List.of(new Entry(it.id(), it.revision() + 1, next.toDocument())));
       }

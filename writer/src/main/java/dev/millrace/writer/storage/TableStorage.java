@@ -5,6 +5,7 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.parts.ProgressCheck;
 import dev.millrace.table.TableView;
+import dev.millrace.writer.storage.internal.NativeStorage;
 import dev.millrace.writer.storage.internal.RemovableStorage;
 import dev.millrace.writer.storage.internal.SharedStorage;
 import java.time.Duration;
@@ -271,6 +272,11 @@ public interface TableStorage extends AutoCloseable {
 
   @Internal
   default Optional<RemovableStorage> removal() {
+    return Optional.empty();
+  }
+
+  @Internal
+  default Optional<NativeStorage> formats() {
     return Optional.empty();
   }
 
