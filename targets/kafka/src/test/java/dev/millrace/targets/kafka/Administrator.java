@@ -38,6 +38,11 @@ final class Administrator implements AutoCloseable {
     await().until(() -> topics.exists(topic));
   }
 
+  /** Creates a topic with the broker's default size limit. */
+  void createForOneMegabyte(String topic) throws Exception {
+    create(topic, 1, Map.of());
+  }
+
   void delete(String topic) throws Exception {
     Uuid id = admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic).topicId();
     admin.deleteTopics(List.of(topic)).all().get();

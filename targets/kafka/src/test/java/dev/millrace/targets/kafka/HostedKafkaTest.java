@@ -6,11 +6,13 @@ import dev.millrace.lab.Lab;
 import dev.millrace.model.Failure;
 import dev.millrace.targets.kafka.client.Clients;
 import dev.millrace.targets.kafka.settings.Compression;
+import dev.millrace.targets.kafka.topics.TopicSettings;
 import dev.millrace.testing.SystemTest;
 import dev.millrace.testing.faults.Fault;
 import dev.millrace.testing.faults.SocketFaults;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -30,17 +32,20 @@ class HostedKafkaTest extends PipelineFixture {
   @AutoClose private SocketFaults proxy;
 
   private void refuse(Errors answer, Predicate<AbstractRequest> which) throws IOException {
-    proxy =
-        new SocketFaults(
-            Lab.kafka().port(),
-            error -> Optional.of(new Fault.Refused(error)),
-            port ->
-                new KafkaFrames(
-                    port, it -> Optional.of(it).filter(which).map(any -> answer.name())));
+    proxy = refusing(Lab.kafka().port(), answer, which);
     config = KafkaFrames.target(proxy, "millrace." + database);
   }
 
-  private static Predicate<AbstractRequest> setting(BiPredicate<String, String> which) {
+  static SocketFaults refusing(int broker, Errors answer, Predicate<AbstractRequest> which)
+      throws IOException {
+    return new SocketFaults(
+        broker,
+        error -> Optional.of(new Fault.Refused(error)),
+        port ->
+            new KafkaFrames(port, it -> Optional.of(it).filter(which).map(any -> answer.name())));
+  }
+
+  static Predicate<AbstractRequest> setting(BiPredicate<String, String> which) {
     return request ->
         request instanceof CreateTopicsRequest create
             && create.data().topics().stream()
@@ -85,6 +90,26 @@ class HostedKafkaTest extends PipelineFixture {
           assertThat(it.maxMessageBytes()).isEqualTo(expected);
           assertThat(it.isCompacted()).isTrue();
         });
+    assertThat(administrator.facts(topic).settings().map(TopicSettings::maxMessageBytes))
+        .hasValue(expected);
+  }
+
+  @Test
+  void asksForARefusedSizeOnlyForTheFirstCollection() throws Exception {
+    AtomicInteger refusals = new AtomicInteger();
+    refuse(
+        Errors.POLICY_VIOLATION,
+        setting((name, value) ->
+            name.equals("max.message.bytes")
+                && Integer.parseInt(value) > 20 << 20
+                && refusals.incrementAndGet() > 0));
+    start();
+    deliver(source.insert(users, document(1, 1)));
+    refusals.set(0);
+    deliver(source.insert(items, document(1, 1)));
+    assertThat(refusals).hasValue(0);
+    assertThat(administrator.facts(items.toString()).settings().map(TopicSettings::maxMessageBytes))
+        .hasValue(20L << 20);
   }
 
   @Test

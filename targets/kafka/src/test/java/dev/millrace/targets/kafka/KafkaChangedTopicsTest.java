@@ -184,6 +184,7 @@ class KafkaChangedTopicsTest extends PipelineFixture {
 
   @Test
   void takesANewSnapshotOfTheCollectionsWhoseDeadLettersAreLost() throws Exception {
+    administrator.createForOneMegabyte(topic);
     start();
     deliver(source.insert(users, document(1, 1_100_000)), source.insert(items, document(1, 1)));
     assertThat(pendingAfterStart()).isEmpty();

@@ -35,7 +35,16 @@ class KafkaLargeRecordsTest extends PipelineFixture {
   }
 
   @Test
-  void deliversTheSmallDocumentsAroundLargeOnes() {
+  void createsATopicThatHoldsTheLargestDocument() {
+    start();
+    deliver(source.insert(users, document(1, (16 << 20) - 100)));
+    assertThat(keys(topic)).containsExactly("1");
+    assertThat(sink.deadLetters()).isZero();
+  }
+
+  @Test
+  void deliversTheSmallDocumentsAroundLargeOnes() throws Exception {
+    administrator.createForOneMegabyte(topic);
     assertRejectsOnly(3_000, 1_000, 1_100_000);
   }
 
@@ -55,6 +64,7 @@ class KafkaLargeRecordsTest extends PipelineFixture {
 
   @Test
   void keepsALargerDocumentThatCompressesWellOrHasAnotherTopic() throws Exception {
+    administrator.createForOneMegabyte(topic);
     administrator.create(items.toString(), 1, Map.of("max.message.bytes", "9000000"));
     start();
     deliver(
@@ -79,7 +89,8 @@ class KafkaLargeRecordsTest extends PipelineFixture {
   }
 
   @Test
-  void keepsADeadLetterUntilTheWholeDocumentArrives() {
+  void keepsADeadLetterUntilTheWholeDocumentArrives() throws Exception {
+    administrator.createForOneMegabyte(topic);
     config = config(ValueForm.EVENT);
     start();
     deliver(source.insert(users, document(1, 1_100_000)));
@@ -92,6 +103,7 @@ class KafkaLargeRecordsTest extends PipelineFixture {
 
   @Test
   void waitsForADeadLetterTopicThatAcceptsNothing() throws Exception {
+    administrator.createForOneMegabyte(topic);
     administrator.create(config.deadLetterTopic(), 1, Map.of("max.message.bytes", "200"));
     start();
     Failure failure = failure(() -> deliver(source.insert(users, document(1, 1_100_000))));
@@ -100,7 +112,8 @@ class KafkaLargeRecordsTest extends PipelineFixture {
   }
 
   @Test
-  void logsADocumentOnceHoweverOftenItIsRejected() {
+  void logsADocumentOnceHoweverOftenItIsRejected() throws Exception {
+    administrator.createForOneMegabyte(topic);
     start();
     try (LoggedWarnings log = new LoggedWarnings()) {
       deliver(source.insert(users, document(1, 1_100_000)));

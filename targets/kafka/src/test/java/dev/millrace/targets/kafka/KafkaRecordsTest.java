@@ -288,8 +288,11 @@ class KafkaRecordsTest {
   }
 
   @Test
-  void recordsThatAreTooLargeBecomeDeadLettersUntilTheirDocumentFits() {
+  void recordsThatAreTooLargeBecomeDeadLettersUntilTheirDocumentFits() throws Exception {
     KafkaTarget config = config(ValueForm.EVENT, 1);
+    try (Administrator administrator = new Administrator(config)) {
+      administrator.createForOneMegabyte(config.topics().of(orders));
+    }
     Sink sink = sink(config);
     deliver(
         sink,
@@ -357,8 +360,12 @@ class KafkaRecordsTest {
   }
 
   @Test
-  void aDeadLetterFollowsARenameAndIsRetriedUntilItsDocumentFits() {
+  void aDeadLetterFollowsARenameAndIsRetriedUntilItsDocumentFits() throws Exception {
     KafkaTarget config = config(ValueForm.EVENT, 1);
+    try (Administrator administrator = new Administrator(config)) {
+      administrator.createForOneMegabyte(config.topics().of(orders));
+      administrator.createForOneMegabyte(config.topics().of(items));
+    }
     Sink sink = sink(config);
     BsonDocument large = incompressible(1, 2 << 20);
     RawValue id = RawValue.of(new BsonInt32(1));

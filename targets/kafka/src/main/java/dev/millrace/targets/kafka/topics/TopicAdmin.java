@@ -69,6 +69,7 @@ public final class TopicAdmin {
   private final KafkaSettings config;
   private final Admin admin;
   private final Escalation escalation;
+  private final RecordSizes recordSizes;
 
   /** Creates one that remembers no errors of earlier connections. */
   public TopicAdmin(KafkaSettings config, Admin admin) {
@@ -79,6 +80,7 @@ public final class TopicAdmin {
     this.config = config;
     this.admin = admin;
     this.escalation = escalation;
+    this.recordSizes = new RecordSizes(admin, config.stateTopic());
   }
 
   Attempts attempts() {
@@ -230,21 +232,10 @@ public final class TopicAdmin {
 
   private String create(String name, boolean validateOnly)
       throws ExecutionException, InterruptedException {
-    Iterator<Map<String, Integer>> choices =
-        (config.isInternal(name) ? PREFERRED : List.of(Map.<String, Integer>of())).iterator();
-    NewTopic topic = newTopic(name, choices.next());
-    Throwable rejection = requestCreation(topic, validateOnly);
-    Throwable first = rejection;
-    while (KafkaErrors.isAgainstRules(rejection) && choices.hasNext()) {
-      topic = newTopic(name, choices.next());
-      rejection = requestCreation(topic, validateOnly);
-    }
-    if (first != null && rejection == null) {
-      KafkaErrors.refusal(config, "a preferred setting of topic " + name, first)
-          .doWithout(
-              "the topic has only %s. Smaller messages fit the state of fewer collections, and larger segments slow a start"
-                  .formatted(topic.configs()));
-    }
+    List<Map<String, Integer>> choices =
+        config.isInternal(name) ? PREFERRED : recordSizes.choices();
+    Creation first = requestBest(name, choices, validateOnly);
+    Throwable rejection = first.rejection();
     if (rejection == null && !validateOnly) {
       LOG.info("created topic {}", name);
     }
@@ -252,14 +243,49 @@ public final class TopicAdmin {
       return name;
     }
     if (config.isInternal(name) || !collides(name, rejection)) {
-      throw cannotCreate(topic, rejection);
+      throw cannotCreate(first.topic(), rejection);
     }
-    NewTopic other = newTopic(TopicNames.hashed(name), Map.of());
-    Throwable second = exists(other.name()) ? null : requestCreation(other, validateOnly);
-    if (second != null && !(second instanceof TopicExistsException)) {
-      throw cannotCreate(other, second);
+    String other = TopicNames.hashed(name);
+    if (!exists(other)) {
+      Creation second = requestBest(other, choices, validateOnly);
+      if (second.rejection() != null && !(second.rejection() instanceof TopicExistsException)) {
+        throw cannotCreate(second.topic(), second.rejection());
+      }
     }
-    return other.name();
+    return other;
+  }
+
+  /** A request for a topic, and the controller's rejection; null on success. */
+  private record Creation(NewTopic topic, @Nullable Throwable rejection) {}
+
+  /** Asks for each choice of settings in turn, until one is not against the cluster's rules. */
+  private Creation requestBest(
+      String name, List<Map<String, Integer>> choices, boolean validateOnly)
+      throws ExecutionException, InterruptedException {
+    Iterator<Map<String, Integer>> remaining = choices.iterator();
+    Map<String, Integer> choice = remaining.next();
+    Throwable rejection = requestCreation(newTopic(name, choice), validateOnly);
+    Throwable first = rejection;
+    while (KafkaErrors.isAgainstRules(rejection) && remaining.hasNext()) {
+      choice = remaining.next();
+      rejection = requestCreation(newTopic(name, choice), validateOnly);
+    }
+    NewTopic topic = newTopic(name, choice);
+    if (first != null && rejection == null) {
+      if (config.isInternal(name)) {
+        KafkaErrors.refusal(config, "a preferred setting of topic " + name, first)
+            .doWithout(
+                "the topic has only %s. Smaller messages fit the state of fewer collections, and larger segments slow a start"
+                    .formatted(topic.configs()));
+      } else {
+        recordSizes.settledFor(choice);
+        KafkaErrors.refusal(config, "the preferred max.message.bytes for new topics", first)
+            .doWithout(
+                "they have %s, and reject larger documents"
+                    .formatted(choice.isEmpty() ? "the broker's default" : choice));
+      }
+    }
+    return new Creation(topic, rejection);
   }
 
   /**
