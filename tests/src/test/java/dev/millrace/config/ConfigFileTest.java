@@ -16,6 +16,7 @@ import dev.millrace.table.TableName;
 import dev.millrace.table.TableOptions;
 import dev.millrace.targets.nats.NatsLogin;
 import dev.millrace.targets.nats.NatsTarget;
+import dev.millrace.targets.nats.message.MessageKinds;
 import dev.millrace.targets.sqlite.SqliteTarget;
 import dev.millrace.targets.stdout.StdoutTarget;
 import java.io.IOException;
@@ -26,6 +27,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.bson.BsonTimestamp;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -93,7 +95,10 @@ class ConfigFileTest extends ConfigFixture {
                 Optional.empty(),
                 false,
                 JsonMode.RELAXED,
-                1));
+                OptionalInt.empty(),
+                MisfitPolicy.DEAD_LETTER,
+                "",
+                MessageKinds.ALL));
     assertThat(pipeline.limits()).isEqualTo(LimitsConfig.DEFAULT);
   }
 
@@ -170,7 +175,7 @@ class ConfigFileTest extends ConfigFixture {
     assertThat(nats.login()).isEqualTo(new NatsLogin.UserPassword("u", new Secret("hunter2")));
     assertThat(nats.tls().orElseThrow().ca()).contains(ca);
     assertThat(nats.json()).isEqualTo(JsonMode.CANONICAL);
-    assertThat(nats.replicas()).isEqualTo(3);
+    assertThat(nats.replicas()).hasValue(3);
     assertThat(nats.misfits()).isEqualTo(MisfitPolicy.STOP);
 
     PipelineConfig b = config.pipelines().get(1);

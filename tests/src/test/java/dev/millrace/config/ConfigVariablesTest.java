@@ -112,8 +112,21 @@ class ConfigVariablesTest {
         .containsExactly("NATS_ON_MISFIT");
   }
 
+  @Test
+  void leavesTheReplicasToMillraceUnlessTheyAreSet() {
+    assertThat(nats(Map.of("MONGO_URI", URI)).replicas()).isEmpty();
+    assertThat(nats(Map.of("MONGO_URI", URI, "NATS_REPLICAS", "5")).replicas()).hasValue(5);
+    assertThat(faults(Map.of("MONGO_URI", URI, "NATS_REPLICAS", "0")))
+        .extracting(ConfigProblem::key)
+        .containsExactly("NATS_REPLICAS");
+  }
+
+  private static NatsTarget nats(Map<String, String> variables) {
+    return (NatsTarget) valid(variables).pipelines().getFirst().target();
+  }
+
   private static MisfitPolicy misfits(Map<String, String> variables) {
-    return ((NatsTarget) valid(variables).pipelines().getFirst().target()).misfits();
+    return nats(variables).misfits();
   }
 
   @Test

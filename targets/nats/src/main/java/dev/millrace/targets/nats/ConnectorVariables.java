@@ -29,6 +29,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 
 /**
@@ -56,6 +57,7 @@ public final class ConnectorVariables implements VariablesProfile {
     return List.of(
         "NATS_SERVER_URL  NATS servers, separated by commas. Default: nats://127.0.0.1:4222.",
         "NATS_STREAM_NAME  Start of each subject, and the name of the pipeline and of a new stream. Default: cs.",
+        "NATS_REPLICAS  Replicas of a new stream, 1 to 5. Default: 3 in a cluster if the account has no storage limit, otherwise 1.",
         "NATS_JS_DOMAIN  JetStream domain of the stream, if the server is a leaf node.",
         "NATS_TLS_CA  PEM file with the authority of the NATS server's certificate. Enables TLS.",
         "NATS_ON_MISFIT  If a document does not fit in a NATS message: stop, or dead_letter to set it aside and continue. Default: stop.");
@@ -124,9 +126,11 @@ public final class ConnectorVariables implements VariablesProfile {
             .map(ca -> new NatsTls(Optional.of(ca), Optional.empty(), Optional.empty())),
         /* databaseInSubject= */ false,
         JsonMode.RELAXED,
-        /* replicas= */ 1,
+        variables
+            .value("NATS_REPLICAS", NatsType.REPLICA_COUNTS, NatsType.REPLICA_COUNT)
+            .map(OptionalInt::of)
+            .orElseGet(OptionalInt::empty),
         misfits(variables),
-        /* expectsReplicas= */ false,
         variables.value("NATS_JS_DOMAIN", Values::simpleName, NatsType.DOMAIN_NAME).orElse(""),
         kinds);
   }

@@ -114,17 +114,18 @@ public final class JetStreamCheck {
     return warnings;
   }
 
-  /** Warns if {@code sink.replicas} is set, but the existing stream has a different number. */
+  /** Warns if the number of replicas is set, but the existing stream has a different number. */
   static Optional<Finding> ignoredReplicas(NatsTarget config, StreamView stream) {
-    if (!config.expectsReplicas() || config.replicas() == stream.replicas()) {
+    int wanted = config.replicas().orElse(stream.replicas());
+    if (wanted == stream.replicas()) {
       return Optional.empty();
     }
     return Optional.of(
         IgnoredSetting.because(
                 "stream %s already exists with %d"
                     .formatted(stream.mark().stream(), stream.replicas()),
-                "Run `nats stream edit %s --replicas %d`"
-                    .formatted(Shell.word(stream.mark().stream()), config.replicas()))
+                "Run `nats stream edit %s --replicas %d`, or remove `sink.replicas` or NATS_REPLICAS"
+                    .formatted(Shell.word(stream.mark().stream()), wanted))
             .at("sink.replicas"));
   }
 

@@ -104,7 +104,12 @@ public final class JetStreamCodes implements CodeSection {
             "MR-NATS-REPLICAS",
             Reaction.STOPS,
             "`replicas` is above 1, but the server is not a cluster.",
-            "Set `sink.replicas: 1`."),
+            "Remove `sink.replicas` or `NATS_REPLICAS`."),
+        new Code(
+            "MR-NATS-ONE-REPLICA",
+            Reaction.CONTINUES,
+            "The cluster had no three suitable servers for the new stream, so the stream has one replica. Delivery stops while its server is down.",
+            "When three servers are up, run `nats stream edit STREAM --replicas 3`."),
         new Code(
             "MR-NATS-TLS",
             Reaction.STOPS_AT_FIRST_START,

@@ -25,6 +25,7 @@ import dev.millrace.targets.nats.stream.NeededSubjects;
 import dev.millrace.targets.nats.stream.StreamAdmin;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
@@ -36,10 +37,9 @@ import java.util.stream.Collectors;
  * @param stream the start of every subject, and the name of the stream if Millrace creates it
  * @param databaseInSubject whether subjects have the database before the collection; required if
  *     the pipeline follows several databases
- * @param replicas the number of replicas, if Millrace creates the stream
+ * @param replicas the number of replicas, if Millrace creates the stream; empty to let Millrace
+ *     choose
  * @param misfits what happens to a change that does not fit in a message
- * @param expectsReplicas whether to warn if an existing stream's number of replicas differs from
- *     {@code replicas}
  * @param domain the JetStream domain of the stream; empty to find it
  * @param kinds which messages the pipeline can publish
  */
@@ -50,16 +50,12 @@ public record NatsTarget(
     Optional<NatsTls> tls,
     boolean databaseInSubject,
     JsonMode json,
-    int replicas,
+    OptionalInt replicas,
     MisfitPolicy misfits,
-    boolean expectsReplicas,
     String domain,
     MessageKinds kinds)
     implements Target {
-  /**
-   * Creates a target that checks the replicas of an existing stream only if {@code replicas} is not
-   * 1.
-   */
+  /** Creates a target for all kinds of messages, which finds its JetStream domain. */
   public NatsTarget(
       List<Secret> servers,
       String stream,
@@ -76,9 +72,8 @@ public record NatsTarget(
         tls,
         databaseInSubject,
         json,
-        replicas,
+        OptionalInt.of(replicas),
         misfits,
-        replicas != 1,
         "",
         MessageKinds.ALL);
   }

@@ -23,7 +23,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.Function;
 
 /** Registers the {@code nats} target and reads its settings. */
 public final class NatsType implements TargetType {
@@ -32,6 +34,8 @@ public final class NatsType implements TargetType {
   static final String SERVER = "nats://host:4222 or tls://host:4222";
   private static final String STREAM_NAME =
       "a JetStream stream name without spaces, dots, slashes, * and >";
+  static final Function<String, Optional<Integer>> REPLICA_COUNTS = Values.between(1, 5);
+  static final String REPLICA_COUNT = "the number of replicas, 1 to 5";
   static final String DOMAIN_NAME = "a JetStream domain without spaces, dots, slashes, * and >";
   static final String FILE = "the path of a readable file";
   private static final Set<String> SCHEMES = Set.of("nats", "tls", "opentls", "ws", "wss");
@@ -62,10 +66,10 @@ public final class NatsType implements TargetType {
   private static final Setting<Integer> REPLICAS =
       Setting.value(
               "replicas",
-              "1 to 5, if Millrace creates the stream.",
-              Values.between(1, 5),
-              "the number of replicas, 1 to 5")
-          .orElse(1);
+              "1 to 5, if Millrace creates the stream. [The default](#replicas) depends on the cluster.",
+              REPLICA_COUNTS,
+              REPLICA_COUNT)
+          .defaultsTo("3 or 1");
   private static final Setting<String> USER =
       Setting.text(
               "user",
@@ -167,9 +171,8 @@ public final class NatsType implements TargetType {
         settings.find(TLS),
         pipeline.severalDatabases(),
         settings.get(TableOptions.JSON),
-        settings.get(REPLICAS),
+        settings.find(REPLICAS).map(OptionalInt::of).orElseGet(OptionalInt::empty),
         settings.get(MisfitPolicy.SETTING),
-        settings.has(REPLICAS),
         settings.find(DOMAIN).orElse(""),
         MessageKinds.ALL);
   }

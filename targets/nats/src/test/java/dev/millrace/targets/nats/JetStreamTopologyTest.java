@@ -19,6 +19,7 @@ import io.nats.client.impl.Headers;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,9 +42,8 @@ class JetStreamTopologyTest extends JetStreamFixture {
         tls,
         false,
         JsonMode.RELAXED,
-        1,
+        OptionalInt.of(1),
         MisfitPolicy.STOP,
-        false,
         domain,
         MessageKinds.ALL);
   }

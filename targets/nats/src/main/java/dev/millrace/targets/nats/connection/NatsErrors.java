@@ -26,6 +26,7 @@ public final class NatsErrors {
   public static final int FAST_BATCH_UNKNOWN = 10208;
   public static final int TOO_MANY_BATCHES = 10210;
   private static final int INVALID_CONFIG = 10052;
+  private static final int NO_PEERS = 10005;
 
   private static final ConnectionProblem.Server SERVER =
       new ConnectionProblem.Server("nats-server", 4222, "tls:// in the URL");
@@ -117,6 +118,11 @@ public final class NatsErrors {
   /** The cluster or the stream has no leader at the moment. */
   static boolean isWithoutLeader(int code) {
     return code == 10008 || code == 10009 || code == 10118;
+  }
+
+  /** The cluster has too few suitable servers for the replicas of a new stream. */
+  public static boolean lacksServers(int code) {
+    return code == NO_PEERS;
   }
 
   /** The account's limits do not allow the stream that Millrace would create. */

@@ -1,5 +1,7 @@
 package dev.millrace.targets.nats.connection;
 
+import dev.millrace.internal.advice.Shell;
+
 /**
  * Where a pipeline's messages are stored.
  *
@@ -24,5 +26,14 @@ public record StreamAddress(String prefix, String name, String domain) {
 
   public String allSubjects() {
     return prefix + ".>";
+  }
+
+  /** The command that changes the stream's settings, for advice. */
+  public String editCommand(String options) {
+    return "nats stream edit %s %s%s"
+        .formatted(
+            Shell.word(name),
+            options,
+            domain.isEmpty() ? "" : " --js-domain " + Shell.word(domain));
   }
 }

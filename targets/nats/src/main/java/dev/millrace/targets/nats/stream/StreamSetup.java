@@ -10,6 +10,7 @@ import dev.millrace.targets.nats.connection.NatsSession;
 import dev.millrace.targets.nats.connection.Reply;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -20,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /** Creates the stream, or checks an existing one and adapts its settings. */
 public final class StreamSetup {
-  private static final String FAST_INGEST_SINCE = "2.14.0";
+
   private static final BsonDocument EMPTY_DOCUMENT = new BsonDocument();
   private static final BsonInt32 ZERO = new BsonInt32(0);
   private static final Logger LOG = LoggerFactory.getLogger(StreamSetup.class);
@@ -43,9 +44,10 @@ public final class StreamSetup {
    * Creates the stream if it is missing, adds missing subjects, and enables atomic batches if
    * possible.
    *
+   * @param replicas for a new stream; empty to let Millrace choose
    * @throws MillraceException {@code Fatal} if the stream would lose or reject messages
    */
-  public StreamView prepare(int replicas) {
+  public StreamView prepare(OptionalInt replicas) {
     Optional<StreamView> found = admin.find();
     StreamView view = found.isPresent() ? found.get() : create(replicas);
     Optional<MillraceException> settingsError = settingsError(view);
@@ -105,38 +107,29 @@ public final class StreamSetup {
    * @param obstacle why Millrace cannot add the subjects, as the end of a sentence; may be empty
    */
   public MillraceException subjectsError(StreamView view, List<String> missing, String obstacle) {
-    String domain = admin.address().domain();
+
     return Failure.fatal(
         "MR-NATS-SUBJECTS",
-        "stream %s at %s has the subjects %s, which do not include %s%s. Run `nats stream edit %s --subjects %s%s`. If other streams have some of these subjects, see \"Several connectors\" in the guide for mongodb-nats-connector"
+        "stream %s at %s has the subjects %s, which do not include %s%s. Run `%s`. If other streams have some of these subjects, see \"Several connectors\" in the guide for mongodb-nats-connector"
             .formatted(
                 stream,
                 session.where(),
                 view.subjects(),
                 missing.getFirst(),
                 obstacle,
-                Shell.word(stream),
-                Shell.quoted(String.join(",", view.subjectsWith(List.of(prefix + ".>")))),
-                domain.isEmpty() ? "" : " --js-domain " + Shell.word(domain)));
+                admin
+                    .address()
+                    .editCommand(
+                        "--subjects "
+                            + Shell.quoted(
+                                String.join(",", view.subjectsWith(List.of(prefix + ".>")))))));
   }
 
-  private StreamView create(int replicas) {
+  private StreamView create(OptionalInt replicas) {
     if (!session.mayCall("STREAM.CREATE." + stream)) {
       throw mayNotCreate();
     }
-    BsonDocument config =
-        new BsonDocument("name", new BsonString(stream))
-            .append("subjects", new BsonArray(List.of(new BsonString(prefix + ".>"))))
-            .append("storage", new BsonString("file"))
-            .append("retention", new BsonString("limits"))
-            .append("num_replicas", new BsonInt32(replicas));
-    if (session.isAtLeast(StreamAdmin.ATOMIC_SINCE)) {
-      config.append("allow_atomic", BsonBoolean.TRUE);
-    }
-    if (replicas == 1 && session.isAtLeast(FAST_INGEST_SINCE)) {
-      config.append("allow_batched", BsonBoolean.TRUE);
-    }
-    Reply reply = session.change("STREAM.CREATE." + stream, config.toJson());
+    Reply reply = new StreamCreation(session, admin).request(replicas);
     int error = reply.errorCode();
     if (error == NatsErrors.STREAM_NAME_IN_USE) {
       // Another process has created the stream in the meantime.
@@ -151,8 +144,8 @@ public final class StreamSetup {
     if (error == NatsErrors.NO_REPLICAS) {
       throw Failure.fatal(
           "MR-NATS-REPLICAS",
-          "cannot create stream %s with %d replicas: NATS at %s is not a cluster. Set `replicas: 1`"
-              .formatted(stream, replicas, session.where()));
+          "cannot create stream %s with several replicas: NATS at %s is not a cluster. Remove `sink.replicas` or NATS_REPLICAS"
+              .formatted(stream, session.where()));
     }
     if (NatsErrors.isAccountLimit(error)) {
       throw accountLimitError(reply.error());
@@ -160,7 +153,7 @@ public final class StreamSetup {
     if (error != 0) {
       throw admin.refused(reply);
     }
-    LOG.info("created stream {} with subjects {}.>, replicas {}", stream, prefix, replicas);
+
     return StreamView.of(stream, reply.body());
   }
 
@@ -187,14 +180,15 @@ public final class StreamSetup {
   }
 
   /** Returns the error that would prevent creating the stream, if any. Creates nothing. */
-  public Optional<MillraceException> creationError(int replicas) {
+  public Optional<MillraceException> creationError(OptionalInt replicas) {
     if (!session.mayCall("STREAM.CREATE." + stream)) {
       return Optional.of(mayNotCreate());
     }
     if (!admin.mayReadAccount()) {
       return Optional.empty();
     }
-    BsonDocument account = admin.account(replicas);
+    BsonDocument account =
+        admin.account(new StreamCreation(session, admin).wantedReplicas(replicas));
     BsonDocument limits = account.getDocument("limits", EMPTY_DOCUMENT);
     int streams = account.getNumber("streams", ZERO).intValue();
     int maxStreams = limits.getNumber("max_streams", ZERO).intValue();
