@@ -140,6 +140,7 @@ final class PipelineReader {
             new PerCollectionReader(source, collections, database).read(),
             operations(source),
             Words.of(FullDocument.class).in(source, "full_document").orElse(FullDocument.LOOKUP),
+            source.has("full_document"),
             preImage(source),
             start(source),
             // Rules may name what views read, which only the database knows.

@@ -30,6 +30,7 @@ import java.util.stream.Collectors;
  * @param exclude names and patterns that are left out, even if {@code collections} has them
  * @param subset the filter and the projection
  * @param operations the operations to deliver
+ * @param isFullDocumentSet false if {@code fullDocument} is only the default
  * @param start where a pipeline without a stored position begins
  * @param privateFields the fields to mask, hash or remove
  * @param secondaries the reads that go to secondaries
@@ -45,6 +46,7 @@ public record SourceConfig(
     Subset subset,
     Set<Operation> operations,
     FullDocument fullDocument,
+    boolean isFullDocumentSet,
     PreImage preImage,
     StartFrom start,
     PrivateFields privateFields,
@@ -80,6 +82,7 @@ public record SourceConfig(
         subset,
         operations,
         fullDocument,
+        /* isFullDocumentSet= */ false,
         preImage,
         start,
         PrivateFields.NONE,
@@ -104,6 +107,7 @@ public record SourceConfig(
             subset,
             operations,
             FullDocument.LOOKUP,
+            isFullDocumentSet,
             preImage,
             start,
             privateFields,
@@ -131,6 +135,7 @@ public record SourceConfig(
         subset,
         operations,
         fullDocument,
+        isFullDocumentSet,
         preImage,
         start,
         privateFields,

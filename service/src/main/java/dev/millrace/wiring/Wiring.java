@@ -155,27 +155,32 @@ public final class Wiring {
 
   /** Converts the pipeline's settings into the options of the MongoDB source. */
   public MongoSourceOptions sourceOptions(PipelineConfig pipeline) {
-    return sourceOptions(pipeline, pipeline.source().fullDocument());
+    return sourceOptions(pipeline, pipeline.source().fullDocument(), false);
   }
 
   /**
    * Like {@link #sourceOptions(PipelineConfig)}, but prefers post-images to lookups if the target
    * keeps a history or rows without documents, and snapshots are on. Snapshots must be on because
    * Millrace then reads the documents without a post-image itself, which requires the same
-   * privilege.
+   * privilege. A log of events prefers them unless {@code full_document} is set, because a lookup
+   * turns the updates of a deleted document into deletes.
    */
   MongoSourceOptions deliveryOptions(PipelineConfig pipeline) {
-    boolean prefersImages =
+    boolean keepsStates =
         pipeline.source().fullDocument() == FullDocument.LOOKUP
             && (pipeline.target().traits().keepsHistory()
                 || lastStates(pipeline) != LastStates.NONE)
             && pipeline.copy().isOn();
-    return prefersImages
-        ? sourceOptions(pipeline, FullDocument.POST_IMAGE_WHEN_AVAILABLE)
-        : sourceOptions(pipeline);
+    boolean prefersImages =
+        !pipeline.source().isFullDocumentSet()
+            && !pipeline.target().traits().has(MIRRORS_DOCUMENTS);
+    return keepsStates
+        ? sourceOptions(pipeline, FullDocument.POST_IMAGE_WHEN_AVAILABLE, false)
+        : sourceOptions(pipeline, pipeline.source().fullDocument(), prefersImages);
   }
 
-  private MongoSourceOptions sourceOptions(PipelineConfig pipeline, FullDocument updates) {
+  private MongoSourceOptions sourceOptions(
+      PipelineConfig pipeline, FullDocument updates, boolean prefersImages) {
     SourceConfig source = pipeline.source();
     Scope scope = source.scope(config.own());
     // In an archive, no rename replaces a table. So a snapshot delivers the result of $out, and the
@@ -193,7 +198,7 @@ public final class Wiring {
             source.preImage(),
             0,
             source.privateFields(),
-            EventRules.NONE.with(lastStates(pipeline)))
+            EventRules.NONE.with(lastStates(pipeline)).preferringImages(prefersImages))
         .with(source.secondaries());
   }
 

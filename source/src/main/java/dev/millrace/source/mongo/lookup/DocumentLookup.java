@@ -70,6 +70,7 @@ public final class DocumentLookup implements AutoCloseable {
             options.fullDocument(),
             options.rules().keepsUpdates(),
             reader.isSharded() && !options.rules().keepsDeletes(),
+            options.rules().prefersImages(),
             reader.past);
     this.windows = new LookupQueue(new WindowReader(reader, requests, positions, rules, options));
     // Imitate the server's own lookup: with a projection that lists the fields to include, it omits
@@ -248,7 +249,7 @@ public final class DocumentLookup implements AutoCloseable {
                   .advice(
                       "To prevent that, run in mongosh: {}{}",
                       Mongosh.enablingImages(name),
-                      rules.mode() == FullDocument.LOOKUP
+                      rules.mode() == FullDocument.LOOKUP && !rules.prefersImages()
                           ? ", and set `full_document: post_image_when_available`"
                           : ""));
     }

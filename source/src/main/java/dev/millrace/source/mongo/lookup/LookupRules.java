@@ -17,9 +17,14 @@ import org.jspecify.annotations.Nullable;
  * @param keepsUpdates whether an update may be delivered without its document
  * @param confirmsDeletes whether a delete needs a lookup, because another shard may still have the
  *     {@code _id}
+ * @param prefersImages whether a post-image is delivered even after a newer state of its document
  */
 record LookupRules(
-    FullDocument mode, boolean keepsUpdates, boolean confirmsDeletes, PastReads past) {
+    FullDocument mode,
+    boolean keepsUpdates,
+    boolean confirmsDeletes,
+    boolean prefersImages,
+    PastReads past) {
   boolean needsDocument(EventFields event) {
     if (event.splitAt != 0) {
       return false;
@@ -43,6 +48,7 @@ record LookupRules(
   /** Whether an earlier lookup may have delivered a newer state than this update's post-image. */
   boolean hasOutdatedImage(EventFields event) {
     return mode == FullDocument.LOOKUP
+        && !prefersImages
         && past.timeFor(event.clusterTime()) != event.clusterTime()
         && event.operation() == Operation.UPDATE;
   }

@@ -27,6 +27,7 @@ import org.bson.BsonValue;
  * @param laterSnapshotOf a further query that documents must match if the target may already have
  *     records from before the snapshot, for example after a rename
  * @param lastStates the documents whose updates are read as of the event if they no longer exist
+ * @param prefersImages whether an update that has a post-image gets it instead of a lookup
  */
 public record EventRules(
     BsonDocument events,
@@ -35,7 +36,8 @@ public record EventRules(
     boolean keepsDeletes,
     Function<Namespace, BsonDocument> snapshotOf,
     Function<Namespace, BsonDocument> laterSnapshotOf,
-    LastStates lastStates) {
+    LastStates lastStates,
+    boolean prefersImages) {
   /** The query that finds nothing. A snapshot skips a collection for which this is the query. */
   public static final BsonDocument NO_DOCUMENT = new BsonDocument("$expr", BsonBoolean.FALSE);
 
@@ -67,19 +69,54 @@ public record EventRules(
       boolean keepsUpdates,
       boolean keepsDeletes,
       Function<Namespace, BsonDocument> snapshotOf) {
-    this(events, snapshot, keepsUpdates, keepsDeletes, snapshotOf, ALL_DOCUMENTS, LastStates.NONE);
+    this(
+        events,
+        snapshot,
+        keepsUpdates,
+        keepsDeletes,
+        snapshotOf,
+        ALL_DOCUMENTS,
+        LastStates.NONE,
+        false);
   }
 
   /** Returns a copy with other {@link #lastStates}. */
   public EventRules with(LastStates kept) {
     return new EventRules(
-        events, snapshot, keepsUpdates, keepsDeletes, snapshotOf, laterSnapshotOf, kept);
+        events,
+        snapshot,
+        keepsUpdates,
+        keepsDeletes,
+        snapshotOf,
+        laterSnapshotOf,
+        kept,
+        prefersImages);
+  }
+
+  /** Returns a copy with another {@link #prefersImages}. */
+  public EventRules preferringImages(boolean prefers) {
+    return new EventRules(
+        events,
+        snapshot,
+        keepsUpdates,
+        keepsDeletes,
+        snapshotOf,
+        laterSnapshotOf,
+        lastStates,
+        prefers);
   }
 
   /** Returns a copy with another {@link #laterSnapshotOf}. */
   public EventRules withLaterSnapshots(Function<Namespace, BsonDocument> queries) {
     return new EventRules(
-        events, snapshot, keepsUpdates, keepsDeletes, snapshotOf, queries, lastStates);
+        events,
+        snapshot,
+        keepsUpdates,
+        keepsDeletes,
+        snapshotOf,
+        queries,
+        lastStates,
+        prefersImages);
   }
 
   /** Whether the {@code events} query may read an event's {@code fullDocument} or its pre-image. */

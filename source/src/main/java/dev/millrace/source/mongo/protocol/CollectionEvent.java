@@ -23,6 +23,9 @@ public record CollectionEvent(
   public static final String DROP = "drop";
   public static final String RENAME = "rename";
 
+  /** The event of {@code collMod}. */
+  public static final String MODIFY = "modify";
+
   /** MongoDB also reports {@code moveCollection} and {@code unshardCollection} with this type. */
   public static final String RESHARD = "reshardCollection";
 

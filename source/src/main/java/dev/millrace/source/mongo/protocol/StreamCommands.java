@@ -145,6 +145,9 @@ public final class StreamCommands {
     BsonArray kinds = wireNames(operations);
     kinds.add(new BsonString("invalidate"));
     kinds.add(new BsonString(CollectionEvent.RESHARD));
+    if (options.rules().prefersImages()) {
+      kinds.add(new BsonString(CollectionEvent.MODIFY));
+    }
     BsonDocument match = new BsonDocument("operationType", new BsonDocument("$in", kinds));
     match.putAll(names);
     return match;

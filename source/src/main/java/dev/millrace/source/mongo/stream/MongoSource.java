@@ -142,10 +142,18 @@ public final class MongoSource implements Source, MemoryLimits {
             allowsSecondCursor(serverOptions, facts)
                 ? new Backlog()
                 : StreamCursors.Planner.ONE_CURSOR);
+    // The server either looks documents up or sends post-images. So only a stream whose documents
+    // Millrace looks up can have both.
+    ImageWatch images =
+        new ImageWatch(
+            context,
+            options.rules().prefersImages()
+                && serverOptions.fullDocument() != options.fullDocument());
     this.cursor =
         new ResumingCursor(
             context,
-            new ResumingCursor.Readers(databaseName, cursors, commands, decoder, lookup, secondary),
+            new ResumingCursor.Readers(
+                databaseName, cursors, commands, decoder, lookup, images, secondary),
             from,
             skipThrough);
     // A stream that starts at a cluster time, rather than a resume token, can begin before

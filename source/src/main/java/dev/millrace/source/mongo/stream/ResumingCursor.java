@@ -40,6 +40,7 @@ import org.slf4j.LoggerFactory;
  *       and, if necessary, other large parts.
  *   <li>If the server does not find the resume token, for example because it now splits that event
  *       differently. The stream then opens at the token's cluster time.
+ *   <li>To ask for post-images, when the {@link ImageWatch} finds some.
  * </ul>
  *
  * <p>It throws all other errors, and the engine opens a new source.
@@ -67,6 +68,7 @@ final class ResumingCursor {
   private final ChangeDecoder decoder;
   private final String databaseName;
   private final StreamCommands commands;
+  private final ImageWatch images;
 
   /** Detects a stream that is silent because MongoDB cannot report changes. */
   private final StreamWatch watch;
@@ -130,6 +132,7 @@ final class ResumingCursor {
       StreamCommands commands,
       ChangeDecoder decoder,
       DocumentLookup lookup,
+      ImageWatch images,
       @Nullable SecondaryStream secondary) {}
 
   /**
@@ -149,6 +152,7 @@ final class ResumingCursor {
     this.commands = readers.commands();
     this.decoder = readers.decoder();
     this.lookup = readers.lookup();
+    this.images = readers.images();
     this.secondary = readers.secondary();
     this.stream = open(secondary == null ? from : secondary.start(from, facts), false);
     this.skipThrough = skipThrough != null ? skipThrough : resumedAfter;
@@ -232,9 +236,10 @@ final class ResumingCursor {
       return switch (stream) {
         case Stream.ToOpen closed -> {
           stream = open(new From.After(closed.at()), closed.slim());
-          yield new EmptyBatch(closed.at(), ClusterTime.NONE, facts.now());
+          yield new EmptyBatch(notBeforeDelivered(closed.at()), ClusterTime.NONE, facts.now());
         }
-        case Stream.Open open -> read(open, waitMillis);
+        case Stream.Open open ->
+            images.findsImagesAtStart() ? readAgainWithImages() : read(open, waitMillis);
       };
     } catch (MongoCommandException e) {
       throw MongoFailures.ofStream(options.redacted(e), "reading the change stream");
@@ -253,6 +258,9 @@ final class ResumingCursor {
       reply = more(open, limit, fraction < 1, Math.min(waitMillis, longestWaitMillis()));
     } catch (MongoCommandException e) {
       return recoverOrThrow(open, e);
+    }
+    if (images.findsImagesIn(reply)) {
+      return readAgainWithImages();
     }
     Position at = reply.position();
     BsonTimestamp sourceTime =
@@ -285,6 +293,12 @@ final class ResumingCursor {
       skipThrough = null;
     }
     return events;
+  }
+
+  /** Reopens the stream after the last reply that was passed on. */
+  private Batch readAgainWithImages() {
+    reopenWithImages();
+    return next(0);
   }
 
   private RawReply more(Stream.Open open, int limit, boolean isMemoryShort, long waitMillis) {
