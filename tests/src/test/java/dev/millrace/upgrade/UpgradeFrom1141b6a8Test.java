@@ -79,6 +79,7 @@ class UpgradeFrom1141b6a8Test extends UpgradeFixture {
     RestoredIndexes.load(released.file("search.jsonl"), search);
 
     MongoCollection<Document> orders = collection("shop", "orders");
+    orders.createIndex(new Document("n", 1));
     orders.deleteMany(Filters.in("_id", 0, 1));
     orders.insertOne(new Document("_id", 3).append("n", 3));
     // They run first, so that they meet the records as the release has left them.
@@ -141,6 +142,11 @@ class UpgradeFrom1141b6a8Test extends UpgradeFixture {
     assertResumedWithoutSnapshot(name);
     assertThat(pipeline(name).hasNonNull("stop")).isFalse();
     assertThat(pipeline(name).path("events").asLong()).as("the later changes").isEqualTo(3);
+    if (target.equals("mongodb")) {
+      assertThat(relay.said())
+          .contains(name + ": the target's collections were copied without indexes");
+      assertThat(collection("mirror", "orders").listIndexes()).hasSize(1);
+    }
     if (target.equals("search")) {
       assertThat(ask(name, "verify")).contains("\"documents\":2,", "\"extra\":0,");
     } else {

@@ -93,6 +93,14 @@ public final class SinkParts {
     return new SinkParts(parts.with(Retyping.class, part));
   }
 
+  public Optional<FollowedDefinitions> definitions() {
+    return parts.find(FollowedDefinitions.class);
+  }
+
+  public SinkParts withDefinitions(FollowedDefinitions part) {
+    return new SinkParts(parts.with(FollowedDefinitions.class, part));
+  }
+
   public Optional<TableTimes> tableTimes() {
     return parts.find(TableTimes.class);
   }

@@ -20,6 +20,7 @@ import dev.millrace.model.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
 import dev.millrace.sink.parts.ColumnCounts;
+import dev.millrace.sink.parts.FollowedDefinitions;
 import dev.millrace.sink.parts.Postponing;
 import dev.millrace.sink.parts.Retyping;
 import dev.millrace.sink.parts.SinkParts;
@@ -230,6 +231,21 @@ public final class Supervisor implements AutoCloseable {
    */
   public Map<Namespace, Double> tableShares() {
     return sinkParts().tableTimes().map(TableTimes::tableShares).orElse(Map.of());
+  }
+
+  /** See {@link FollowedDefinitions#catchUp}. Fails with {@code MR-NOT-RUNNING} between runs. */
+  public CompletableFuture<FollowedDefinitions.Report> catchUpDefinitions() {
+    return loop.running()
+        .map(it ->
+            it.opened()
+                .sink()
+                .parts()
+                .definitions()
+                .map(FollowedDefinitions::catchUp)
+                .orElse(CompletableFuture.completedFuture(FollowedDefinitions.Report.NONE)))
+        .orElseGet(() ->
+            CompletableFuture.failedFuture(
+                Failure.transientFailure("MR-NOT-RUNNING", "the pipeline is not running", null)));
   }
 
   private SinkParts sinkParts() {

@@ -19,6 +19,7 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
+import dev.millrace.sink.parts.FollowedDefinitions;
 import dev.millrace.table.TableView;
 import dev.millrace.wiring.Wiring;
 import java.time.Instant;
@@ -81,6 +82,7 @@ final class CopySteps {
       }
       progress = watch.awaitSnapshots();
     }
+    FollowedDefinitions.Report definitions = watch.awaitDefinitions();
     watch.awaitColumnTypes();
     CopiedTypes types = CopiedTypes.since(began, pipeline.typeNotices());
     return new CopySummary(
@@ -91,7 +93,8 @@ final class CopySteps {
         pipeline.metrics().collections(),
         rejected,
         columnGaps(progress),
-        types);
+        types,
+        definitions);
   }
 
   /** Finds the values that the target's typed columns lack, although their rows were copied. */

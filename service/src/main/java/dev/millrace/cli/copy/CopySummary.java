@@ -16,6 +16,7 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Reason;
 import dev.millrace.progress.Wording;
+import dev.millrace.sink.parts.FollowedDefinitions;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,7 +40,8 @@ record CopySummary(
     Map<Namespace, CollectionActivity> activity,
     Map<Namespace, Rejected> rejected,
     ColumnGaps columns,
-    CopiedTypes types) {
+    CopiedTypes types,
+    FollowedDefinitions.Report definitions) {
 
   /** The dead letters of one collection. */
   record Rejected(long count, DeadLetter example) {
@@ -62,7 +64,7 @@ record CopySummary(
         all.stream()
             .flatMap(it ->
                 it.view.collections().stream()
-                    .filter(CopySummary::isSkippedView)
+                    .filter(it::isSkippedView)
                     .map(view -> it.nameOf(view.namespace())))
             .toList();
     if (!skipped.isEmpty()) {
@@ -84,11 +86,16 @@ record CopySummary(
     if (all.stream().anyMatch(it -> it.types.needsCommand())) {
       return " Some columns need another type.";
     }
+    if (all.stream().anyMatch(it -> !it.definitions.isComplete())) {
+      return " The target lacks some indexes, options or views.";
+    }
     return all.stream().allMatch(it -> it.gaps().isEmpty()) ? " The target is up to date." : "";
   }
 
-  private static boolean isSkippedView(CopyView.Collection it) {
-    return it.status() == CollectionCopy.Status.NOT_COPYABLE && it.reason().is(Reason.Kind.VIEW);
+  private boolean isSkippedView(CopyView.Collection it) {
+    return it.status() == CollectionCopy.Status.NOT_COPYABLE
+        && it.reason().is(Reason.Kind.VIEW)
+        && !definitions.views().contains(it.namespace());
   }
 
   private String nameOf(Namespace collection) {
@@ -115,6 +122,19 @@ record CopySummary(
     Table.print(rows, out);
     types.print(out);
     columns.print(out);
+    printAwaitingCutover(out);
+  }
+
+  private void printAwaitingCutover(PrintStream out) {
+    if (definitions.awaitingCutover().isEmpty()) {
+      return;
+    }
+    out.println("These wait for a cut-over, which ends the copying for good:");
+    definitions
+        .awaitingCutover()
+        .forEach((name, what) -> out.printf("  %s: %s%n", nameOf(name), String.join(", ", what)));
+    out.println(
+        "To replace the source with the target, stop all writers and run `millrace cutover`.");
   }
 
   /** A time series or view stays in the summary, because only --scan keeps its table current. */
@@ -132,6 +152,9 @@ record CopySummary(
 
   private List<String> row(CopyView.Collection it) {
     String name = nameOf(it.namespace());
+    if (definitions.views().contains(it.namespace())) {
+      return List.of(name, "", "", "created as a view");
+    }
     if (it.status() == CollectionCopy.Status.NOT_COPYABLE) {
       return List.of(name, "", "", "skipped: " + it.reason());
     }

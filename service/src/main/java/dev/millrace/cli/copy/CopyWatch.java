@@ -14,6 +14,7 @@ import dev.millrace.progress.ProgressDisplay;
 import dev.millrace.progress.ProgressLines;
 import dev.millrace.progress.SnapshotRates;
 import dev.millrace.progress.Wording;
+import dev.millrace.sink.parts.FollowedDefinitions;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
@@ -61,6 +62,8 @@ final class CopyWatch implements AutoCloseable {
 
   /** Whether the command waits for the answer to a request, and so not for a blocked snapshot. */
   private boolean awaitsAnswer;
+
+  private boolean awaitsDefinitions;
 
   /** The time of the first error since the last progress, in nanoseconds; null without one. */
   private @Nullable Long failingSince;
@@ -141,6 +144,16 @@ final class CopyWatch implements AutoCloseable {
    */
   void awaitPostponedChanges() {
     awaitPostponedChanges(() -> {});
+  }
+
+  /** Waits for the indexes and views that the target creates in the background. */
+  FollowedDefinitions.Report awaitDefinitions() {
+    awaitsDefinitions = true;
+    try {
+      return ask(pipeline::catchUpDefinitions);
+    } finally {
+      awaitsDefinitions = false;
+    }
   }
 
   /** As {@link #awaitPostponedChanges()}, after the target has looked for fields with new types. */
@@ -289,6 +302,9 @@ final class CopyWatch implements AutoCloseable {
   private String activity(CopyView view) {
     if (!(pipeline.state() instanceof PipelineState.Running)) {
       return "waiting for the source or the target to answer";
+    }
+    if (awaitsDefinitions) {
+      return "waiting for the target to build its indexes";
     }
     List<Finding> postponed = pipeline.postponedChanges();
     if (awaitsTables && !postponed.isEmpty()) {

@@ -19,18 +19,20 @@ import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.parts.CollectionListing;
+import dev.millrace.sink.parts.FollowedDefinitions;
 import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.source.mongo.connection.ServerFacts;
 import dev.millrace.table.DataMark;
 import dev.millrace.table.MissingTables;
 import dev.millrace.table.TableOptions;
 import dev.millrace.targets.SinkContext;
+import dev.millrace.targets.mongodb.client.DefinitionScope;
 import dev.millrace.targets.mongodb.client.Deployments;
 import dev.millrace.targets.mongodb.client.MongoSettings;
 import dev.millrace.targets.mongodb.client.TargetClient;
 import dev.millrace.targets.mongodb.client.TargetNames;
 import dev.millrace.targets.mongodb.cutover.WayBackStart;
-import dev.millrace.targets.mongodb.definitions.SinkDefinitions;
+import dev.millrace.targets.mongodb.definitions.ChosenDefinitions;
 import dev.millrace.targets.mongodb.state.CommitDocument;
 import dev.millrace.targets.mongodb.state.DeadLetters;
 import dev.millrace.targets.mongodb.state.MongoDeadLetterStore;
@@ -56,6 +58,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.bson.BsonBinary;
 import org.bson.BsonValue;
@@ -84,10 +87,8 @@ final class MongoSink extends TableWriter implements CollectionListing {
   private final MongoOwnerStore owners;
   private final GuardedOwners owning;
 
-  /** Replicates indexes and collection options; empty if the settings ask for neither. */
-  private final Optional<SinkDefinitions> definitions;
-
-  private final boolean createsEmptyCollections;
+  private final ChosenDefinitions definitions;
+  private final DefinitionScope configuredScope;
   private final TargetCollections collections;
 
   /** The stored list of the target collections that the pipeline has written to. */
@@ -136,17 +137,14 @@ final class MongoSink extends TableWriter implements CollectionListing {
     this.sourceUri = config.source();
     this.commits = new CommitDocument(target, config.database(), pipeline);
     this.state = new StateDocument(target, config.states(), pipeline);
-    this.createsEmptyCollections = config.definitions();
-    this.definitions =
-        config.indexes() || config.definitions()
-            ? Optional.of(new SinkDefinitions(target, config, pipeline, state::requireWriterNow))
-            : Optional.empty();
+    this.configuredScope = config.definitions();
+    this.definitions = new ChosenDefinitions(target, config, context, state);
     this.collections =
         new TargetCollections(
             target,
             new TargetNames(config.namespaces()),
             config.database(),
-            definitions,
+            definitions::get,
             state::requireWriterNow);
     this.written = new WrittenCollections(target, config.database(), pipeline);
     this.moved = new MovedCollections(collections, config.namespaces());
@@ -212,6 +210,7 @@ final class MongoSink extends TableWriter implements CollectionListing {
     target.requireTransactions(facts);
     deployment = facts.deployment();
     StateDocument.Stored targetState = state.takeOver(term);
+    definitions.choose(targetState);
     Optional<Checkpoint> targetCheckpoint = targetState.checkpoint();
     if (targetCheckpoint.isEmpty()) {
       // Create Millrace's own collections in advance, because on a sharded cluster a batch's
@@ -252,7 +251,7 @@ final class MongoSink extends TableWriter implements CollectionListing {
 
   /** Passes the current collections to the thread that replicates their indexes and options. */
   private void followDefinitions(CopyState snapshots) {
-    definitions.ifPresent(it -> it.follower().follow(snapshots));
+    definitions.get().ifPresent(it -> it.follower().follow(snapshots));
   }
 
   /**
@@ -263,7 +262,7 @@ final class MongoSink extends TableWriter implements CollectionListing {
   @Override
   public boolean needsParcel() {
     return state.batches().isCheckDue()
-        || definitions.filter(it -> it.follower().isLockedOut()).isPresent();
+        || definitions.get().filter(it -> it.follower().isLockedOut()).isPresent();
   }
 
   /** Records in the target that it is no longer consistent with the source. */
@@ -293,12 +292,14 @@ final class MongoSink extends TableWriter implements CollectionListing {
                 .formatted(written.namespace()));
   }
 
-  /** With {@code definitions: true}, the start of its snapshot creates even an empty collection. */
+  /** A snapshot's first marker creates even an empty collection, and so does its announcement. */
   @Override
   public SinkTraits traits() {
     return OF_TABLES
         .with(KEEPS_CHECKPOINT, MOVES_RENAMED)
-        .withIf(createsEmptyCollections, NEEDS_SNAPSHOT_MARKERS);
+        .withIf(configuredScope == DefinitionScope.ALL, NEEDS_SNAPSHOT_MARKERS)
+        .withIf(
+            configuredScope == DefinitionScope.DEFAULT, SinkTraits.Flag.NEEDS_EMPTY_COLLECTIONS);
   }
 
   @Override
@@ -307,7 +308,15 @@ final class MongoSink extends TableWriter implements CollectionListing {
         .withListing(this)
         .withEmptinessCheck(this::areEmpty)
         .withProgressCheck(target::takeProgress)
+        .withDefinitions(this::catchUpDefinitions)
         .withOwning(owning);
+  }
+
+  private CompletableFuture<FollowedDefinitions.Report> catchUpDefinitions() {
+    return definitions
+        .get()
+        .map(it -> it.follower().catchUp())
+        .orElse(CompletableFuture.completedFuture(FollowedDefinitions.Report.NONE));
   }
 
   /** Returns the source names that map to an existing target collection. */
@@ -396,7 +405,7 @@ final class MongoSink extends TableWriter implements CollectionListing {
    */
   private Optional<Checkpoint> write(
       BatchPart part, Optional<Checkpoint> partCheckpoint, Checkpoint batchCheckpoint) {
-    definitions.ifPresent(it -> it.rememberCreateOptions(part.created()));
+    definitions.get().ifPresent(it -> it.rememberCreateOptions(part.created()));
     Optional<BatchChain.Link> link = partCheckpoint.map(state.batches()::next);
     PartTransaction transaction =
         PartTransaction.admitted(components, part, link, batchCheckpoint, owning.guard());
@@ -410,7 +419,7 @@ final class MongoSink extends TableWriter implements CollectionListing {
   @Override
   protected void disconnect() {
     calls.close();
-    definitions.ifPresent(SinkDefinitions::close);
+    definitions.close();
     target.close();
   }
 }

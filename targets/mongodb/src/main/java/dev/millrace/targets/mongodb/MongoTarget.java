@@ -26,6 +26,7 @@ import dev.millrace.targets.Target;
 import dev.millrace.targets.TargetParts;
 import dev.millrace.targets.TargetTraits;
 import dev.millrace.targets.Trial;
+import dev.millrace.targets.mongodb.client.DefinitionScope;
 import dev.millrace.targets.mongodb.client.MongoSettings;
 import dev.millrace.targets.mongodb.client.TargetClient;
 import dev.millrace.targets.mongodb.client.TargetNames;
@@ -48,10 +49,8 @@ import java.util.stream.Collectors;
  * @param namespaces maps source names to target names, both as {@code database} or {@code
  *     database.collection}; other collections keep their names
  * @param database the database for Millrace's own collections
- * @param indexes whether collections that Millrace creates get the source's indexes and options
+ * @param definitions which indexes, options and views of the source the target gets
  * @param misfits what happens to a document that its collection rejects
- * @param definitions whether Millrace also replicates the source's definitions, such as indexes,
- *     collection options and views, and their later changes
  * @param altered how the documents that arrive differ from those in the source
  * @param wayBackOf the pipeline whose direction this one reverses after a cut-over, the switch of
  *     the applications to that pipeline's target
@@ -61,9 +60,8 @@ public record MongoTarget(
     Secret source,
     Map<String, String> namespaces,
     String database,
-    boolean indexes,
+    DefinitionScope definitions,
     MisfitPolicy misfits,
-    boolean definitions,
     AlteredFields altered,
     Optional<String> wayBackOf)
     implements Target {
@@ -71,29 +69,7 @@ public record MongoTarget(
     namespaces = Map.copyOf(namespaces);
   }
 
-  /** Creates a target that does not reverse a cut-over. */
-  public MongoTarget(
-      Secret uri,
-      Secret source,
-      Map<String, String> namespaces,
-      String database,
-      boolean indexes,
-      MisfitPolicy misfits,
-      boolean definitions,
-      AlteredFields altered) {
-    this(
-        uri,
-        source,
-        namespaces,
-        database,
-        indexes,
-        misfits,
-        definitions,
-        altered,
-        Optional.empty());
-  }
-
-  /** Creates a target that gets the documents unchanged, with {@code definitions} off. */
+  /** Creates a target that gets the documents unchanged, and at most the first indexes. */
   public MongoTarget(
       Secret uri,
       Secret source,
@@ -101,7 +77,15 @@ public record MongoTarget(
       String database,
       boolean indexes,
       MisfitPolicy misfits) {
-    this(uri, source, namespaces, database, indexes, misfits, false, AlteredFields.NONE);
+    this(
+        uri,
+        source,
+        namespaces,
+        database,
+        indexes ? DefinitionScope.INDEXES : DefinitionScope.NONE,
+        misfits,
+        AlteredFields.NONE,
+        Optional.empty());
   }
 
   /** Creates a target that stores rejected documents as dead letters. */
@@ -112,15 +96,7 @@ public record MongoTarget(
 
   MongoSettings settings() {
     return new MongoSettings(
-        uri,
-        source,
-        namespaces,
-        database,
-        indexes,
-        misfits,
-        definitions,
-        altered.rules(),
-        wayBackOf);
+        uri, source, namespaces, database, definitions, misfits, altered.rules(), wayBackOf);
   }
 
   @Override
@@ -148,9 +124,9 @@ public record MongoTarget(
         LastingSetting.ofDocuments("sink.namespaces", new TreeMap<>(namespaces)),
         LastingSetting.ofFirstStart(
                 "sink.indexes",
-                indexes || definitions,
+                definitions == DefinitionScope.INDEXES || definitions == DefinitionScope.ALL,
                 "It has no effect on existing collections. To give them the indexes of the source, set `sink.definitions: true`")
-            .atOnceIf(!indexes || definitions),
+            .atOnceIf(definitions != DefinitionScope.INDEXES),
         LastingSetting.ofFirstStart(
                 "sink.way_back_of",
                 wayBackOf.orElse(""),

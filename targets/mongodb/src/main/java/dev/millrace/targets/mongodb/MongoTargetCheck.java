@@ -43,7 +43,7 @@ public final class MongoTargetCheck {
             target,
             new TargetNames(config.namespaces()),
             config.database(),
-            Optional.empty(),
+            Optional::empty,
             () -> {});
     this.errors = new CollectionErrors(target, collections, config.uri().reveal());
   }
@@ -127,6 +127,9 @@ public final class MongoTargetCheck {
                   e.reason())
               .finding());
     } catch (MongoException | MillraceException e) {
+      if (collections.canFreeName(source, e)) {
+        return Optional.empty();
+      }
       return Optional.of(
           Warning.of(
                   "MR-CHECK-WRITE",

@@ -16,6 +16,7 @@ import dev.millrace.targets.Target;
 import dev.millrace.targets.TargetAddress;
 import dev.millrace.targets.TargetContext;
 import dev.millrace.targets.TargetType;
+import dev.millrace.targets.mongodb.client.DefinitionScope;
 import dev.millrace.targets.mongodb.client.MongoSettings;
 import dev.millrace.targets.mongodb.client.TargetNames;
 import java.net.URI;
@@ -52,14 +53,14 @@ public final class MongoType implements TargetType {
   private static final Setting<Boolean> INDEXES =
       Setting.truth(
               "indexes",
-              "`true` creates new collections with the source's [indexes and options](#indexes-and-options).")
-          .orElse(false);
+              "`true` copies only the indexes that a collection has when Millrace creates it; `false` copies none.")
+          .orElse(false, "unset");
 
   private static final Setting<Boolean> DEFINITIONS =
       Setting.truth(
               "definitions",
-              "`true` follows all indexes, options, views and shard keys of the source, for a [move to this MongoDB](docs/guides/cutover.md). It includes `indexes`.")
-          .orElse(false);
+              "`false` copies only documents. `true` also follows shard keys, and applies to a pipeline that has copied only documents.")
+          .orElse(false, "[indexes, options and views](#indexes-and-options)");
 
   private static final Setting<String> WAY_BACK_OF =
       Setting.<String>value(
@@ -148,11 +149,22 @@ public final class MongoType implements TargetType {
         pipeline.source(),
         settings.get(NAMESPACES),
         settings.get(DATABASE),
-        settings.get(INDEXES),
+        scope(settings, pipeline),
         settings.get(MisfitPolicy.SETTING),
-        settings.get(DEFINITIONS),
         new AlteredFields(pipeline.privateFields(), pipeline.subset(), pipeline.severalDatabases()),
         wayBackOf);
+  }
+
+  private static DefinitionScope scope(Settings settings, TargetContext pipeline) {
+    if (settings.get(DEFINITIONS)) {
+      return DefinitionScope.ALL;
+    }
+    if (settings.get(INDEXES)) {
+      return DefinitionScope.INDEXES;
+    }
+    return pipeline.hasViews() || settings.has(INDEXES.key()) || settings.has(DEFINITIONS.key())
+        ? DefinitionScope.NONE
+        : DefinitionScope.DEFAULT;
   }
 
   private static void reportIgnored(Settings settings, String uri, TargetContext pipeline) {

@@ -11,9 +11,11 @@ import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.lab.Lab;
 import dev.millrace.model.Namespace;
 import dev.millrace.settings.Secret;
+import dev.millrace.targets.mongodb.client.DefinitionScope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 
@@ -27,6 +29,19 @@ final class MongoPlace {
 
   MongoTarget config() {
     return config(Lab.mongo().uri());
+  }
+
+  /** With the settings of a file that has neither {@code indexes} nor {@code definitions}. */
+  MongoTarget byDefault() {
+    return new MongoTarget(
+        source(),
+        source(),
+        names,
+        own,
+        DefinitionScope.DEFAULT,
+        MisfitPolicy.DEAD_LETTER,
+        AlteredFields.NONE,
+        Optional.empty());
   }
 
   MongoTarget config(MisfitPolicy misfits) {

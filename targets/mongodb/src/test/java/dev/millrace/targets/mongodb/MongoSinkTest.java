@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 @NeedsServers
 @GuardsData
 class MongoSinkTest extends SinkContractTest {
-  private final MongoPlace place = new MongoPlace();
+  final MongoPlace place = new MongoPlace();
 
   @Override
   protected void assertKeptBesideRenamed(BsonDocument kept, BsonDocument renamed) {

@@ -22,6 +22,11 @@ import org.bson.BsonValue;
  */
 public record DocumentRules(PrivateFields privateFields, Subset subset, boolean deployment) {
 
+  public static final DocumentRules NONE = new DocumentRules(PrivateFields.NONE, Subset.ALL, false);
+
+  /** Operators whose JavaScript can read any field. */
+  private static final Set<String> SCRIPTS = Set.of("$function", "$accumulator", "$where");
+
   /** Keywords with which an expression can test a field without naming it. */
   private static final Set<String> ANY_FIELD_KEYWORDS =
       Set.of("ROOT", "CURRENT", "patternProperties", "minProperties");
@@ -61,6 +66,22 @@ public record DocumentRules(PrivateFields privateFields, Subset subset, boolean 
   public boolean staysDistinct(Namespace collection, String path) {
     return !isProjectedAway(subset.of(collection), path)
         && treatments(collection, path).allMatch(PrivateFields.Treatment.HASH::equals);
+  }
+
+  /** Whether a field of this name, at any depth, gets a mask or a hash in place of its value. */
+  public boolean replacesFieldNamed(Namespace collection, String name) {
+    return privateFields.of(collection, deployment).stream()
+        .filter(it -> it.treatment() != PrivateFields.Treatment.EXCLUDE)
+        .anyMatch(it -> ("." + it.path()).endsWith("." + name));
+  }
+
+  /** Whether the filter of a partial index has a condition on an altered field. */
+  public boolean testsAlteredField(Namespace collection, BsonDocument filter) {
+    return filter.entrySet().stream()
+        .anyMatch(it ->
+            it.getKey().startsWith("$") && it.getValue() instanceof BsonArray clauses
+                ? clauses.stream().anyMatch(one -> testsAlteredField(collection, one.asDocument()))
+                : isAltered(collection, it.getKey()));
   }
 
   private Stream<PrivateFields.Treatment> treatments(Namespace collection, String path) {
@@ -132,7 +153,9 @@ public record DocumentRules(PrivateFields privateFields, Subset subset, boolean 
     return switch (value) {
       case BsonString text -> Stream.of(text.getValue());
       case BsonArray array -> array.stream().flatMap(DocumentRules::words);
-      case BsonDocument document when document.isDocument("additionalProperties") ->
+      case BsonDocument document
+          when document.isDocument("additionalProperties")
+              || SCRIPTS.stream().anyMatch(document::containsKey) ->
           ANY_FIELD_KEYWORDS.stream();
       case BsonDocument document ->
           Stream.concat(

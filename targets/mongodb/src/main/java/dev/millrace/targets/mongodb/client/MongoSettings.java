@@ -15,9 +15,8 @@ public record MongoSettings(
     Secret source,
     Map<String, String> namespaces,
     String database,
-    boolean indexes,
+    DefinitionScope definitions,
     MisfitPolicy misfits,
-    boolean definitions,
     DocumentRules altered,
     Optional<String> wayBackOf) {
   /** The value of {@code sink.type}. */
@@ -25,6 +24,10 @@ public record MongoSettings(
 
   /** The collection that has one state document for each pipeline. */
   public Namespace states() {
-    return new Namespace(database, "state");
+    return statesIn(database);
+  }
+
+  public static Namespace statesIn(String ownDatabase) {
+    return new Namespace(ownDatabase, "state");
   }
 }

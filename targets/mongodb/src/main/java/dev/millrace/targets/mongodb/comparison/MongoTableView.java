@@ -88,7 +88,7 @@ public final class MongoTableView implements OwnedTables {
     this.written = new WrittenCollections(target, config.database(), pipeline);
     this.state = new StateDocument(target, config.states(), pipeline);
     this.collections =
-        new TargetCollections(target, names, config.database(), Optional.empty(), () -> {});
+        new TargetCollections(target, names, config.database(), Optional::empty, () -> {});
     this.suspended = new SuspendedCollections(target, config.database(), pipeline);
     this.deadLetters = new Namespace(config.database(), DeadLetters.NAME);
     this.pipeline = pipeline;

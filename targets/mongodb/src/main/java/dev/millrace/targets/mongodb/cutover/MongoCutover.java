@@ -172,7 +172,7 @@ public final class MongoCutover implements Cutover {
     return translatingErrors(() ->
         CollectionSteps.unfinished(
             new StateDocument(target, config.states(), pipeline).steps(),
-            new TargetCollections(target, names, config.database(), Optional.empty(), () -> {}),
+            new TargetCollections(target, names, config.database(), Optional::empty, () -> {}),
             catalog));
   }
 

@@ -8,6 +8,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.source.mongo.connection.MongoRefusals;
 import dev.millrace.source.mongo.connection.ServerFacts;
 import dev.millrace.targets.mongodb.client.BsonValues;
+import dev.millrace.targets.mongodb.client.DefinitionScope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,10 +36,21 @@ public final class Catalog {
   private static final String BUCKETS = "system.buckets.";
 
   private final MongoClient client;
+  private final boolean readsShardKeys;
   private volatile @Nullable Boolean sharded;
 
   public Catalog(MongoClient client) {
+    this(client, true);
+  }
+
+  private Catalog(MongoClient client, boolean readsShardKeys) {
     this.client = client;
+    this.readsShardKeys = readsShardKeys;
+  }
+
+  /** Returns the catalog for a running pipeline, which sees shard keys only if it copies them. */
+  static Catalog of(MongoClient client, DefinitionScope scope) {
+    return new Catalog(client, scope != DefinitionScope.DEFAULT);
   }
 
   /**
@@ -174,7 +186,7 @@ public final class Catalog {
   }
 
   private Definition.ShardKey shardKey(Definition listed) {
-    if (!isSharded()) {
+    if (!readsShardKeys || !isSharded()) {
       return new Definition.ShardKey.None();
     }
     Namespace name = listed.name();

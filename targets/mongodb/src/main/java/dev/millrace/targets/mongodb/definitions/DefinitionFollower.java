@@ -6,12 +6,16 @@ import dev.millrace.internal.log.Phrase;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
+import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.owner.OwnerMessages;
 import dev.millrace.owner.OwnerStore;
 import dev.millrace.owner.Owners;
 import dev.millrace.sink.internal.Escalation;
+import dev.millrace.sink.parts.FollowedDefinitions;
+import dev.millrace.targets.mongodb.client.DefinitionScope;
+import dev.millrace.targets.mongodb.client.DocumentRules;
 import dev.millrace.targets.mongodb.client.DroppedCollections;
 import dev.millrace.targets.mongodb.client.MongoSettings;
 import dev.millrace.targets.mongodb.client.TargetClient;
@@ -25,8 +29,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -44,6 +52,10 @@ import org.slf4j.LoggerFactory;
 public final class DefinitionFollower implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DefinitionFollower.class);
   private static final Duration SHORTEST_PAUSE = Duration.ofSeconds(2);
+
+  /** Longer, because most pipelines prepare no cut-over, and each pass reads every index list. */
+  private static final Duration SHORTEST_DEFAULT_PAUSE = Duration.ofSeconds(10);
+
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
   private static final Duration RETRY_AFTER = Duration.ofMinutes(1);
 
@@ -65,11 +77,15 @@ public final class DefinitionFollower implements AutoCloseable {
   private final WrittenCollections written;
   private final OwnerStore owners;
   private final TargetNames names;
-  private final boolean followsAllDefinitions;
+  private final DefinitionScope scope;
+  private final DocumentRules altered;
+  private final DefaultViews defaultViews;
   private final Runnable guard;
   private final Thread thread;
   private final Semaphore wakeUps = new Semaphore(0);
   private final Map<Namespace, Compared> compared = new HashMap<>();
+  private final Queue<CompletableFuture<FollowedDefinitions.Report>> requests =
+      new ConcurrentLinkedQueue<>();
   private volatile CopyState copy = CopyState.NONE;
   private volatile boolean closed;
   private volatile boolean lockedOut;
@@ -80,10 +96,14 @@ public final class DefinitionFollower implements AutoCloseable {
    * definition changes in the source or the target.
    */
   private record Compared(
-      Translation.Wanted wanted,
-      Optional<Definition> listed,
-      List<String> problems,
-      long atNanos) {}
+      Translation.Wanted wanted, Optional<Definition> listed, Outcome outcome, long atNanos) {}
+
+  /**
+   * @param awaitingCutover see {@link AwaitingCutover}
+   */
+  private record Outcome(List<String> problems, List<String> awaitingCutover, boolean isView) {
+    static final Outcome NOTHING = new Outcome(List.of(), List.of(), false);
+  }
 
   /**
    * @param guard throws if this process may no longer change the target
@@ -98,11 +118,14 @@ public final class DefinitionFollower implements AutoCloseable {
             config,
             pipeline,
             guard,
-            line -> LOG.info("pipeline {}: target {}", pipeline, line));
+            line -> LOG.info("pipeline {}: target {}", pipeline, line),
+            config.definitions());
     this.written = new WrittenCollections(target, config.database(), pipeline);
     this.owners = new MongoOwnerStore(target, config, pipeline);
     this.names = new TargetNames(config.namespaces());
-    this.followsAllDefinitions = config.definitions();
+    this.scope = config.definitions();
+    this.altered = config.altered();
+    this.defaultViews = new DefaultViews(target, config.database());
     this.guard = guard;
     // Virtual, so that an interrupt ends its wait for the server.
     this.thread =
@@ -132,6 +155,23 @@ public final class DefinitionFollower implements AutoCloseable {
     wakeUps.release();
   }
 
+  /** See {@link FollowedDefinitions#catchUp}. */
+  public CompletableFuture<FollowedDefinitions.Report> catchUp() {
+    CompletableFuture<FollowedDefinitions.Report> answer = new CompletableFuture<>();
+    requests.add(answer);
+    wake();
+    if (closed) {
+      failRequests();
+    }
+    return answer;
+  }
+
+  private void failRequests() {
+    requests.forEach(it ->
+        it.completeExceptionally(
+            Failure.transientFailure("MR-NOT-RUNNING", "the pipeline is not running", null)));
+  }
+
   /** Whether a cut-over has ended the pipeline, or another pipeline has taken a collection. */
   public boolean isLockedOut() {
     return lockedOut;
@@ -141,11 +181,18 @@ public final class DefinitionFollower implements AutoCloseable {
     try {
       while (!closed && !lockedOut) {
         long begun = System.nanoTime();
-        compareAllOrReport();
+        List<CompletableFuture<FollowedDefinitions.Report>> asked = List.copyOf(requests);
+        compareAllOrReport(!asked.isEmpty());
+        if (!asked.isEmpty() && !closed && !lockedOut) {
+          FollowedDefinitions.Report result = result();
+          asked.forEach(it -> it.complete(result));
+          requests.removeAll(asked);
+        }
         long pause =
             Math.clamp(
                 (System.nanoTime() - begun) * PAUSE_FACTOR,
-                SHORTEST_PAUSE.toNanos(),
+                (scope == DefinitionScope.DEFAULT ? SHORTEST_DEFAULT_PAUSE : SHORTEST_PAUSE)
+                    .toNanos(),
                 LONGEST_PAUSE.toNanos());
         if (wakeUps.tryAcquire(pause, TimeUnit.NANOSECONDS)) {
           wakeUps.drainPermits();
@@ -156,9 +203,30 @@ public final class DefinitionFollower implements AutoCloseable {
     }
   }
 
-  private void compareAllOrReport() {
+  private FollowedDefinitions.Report result() {
+    Set<Namespace> views = new TreeSet<>();
+    Map<Namespace, List<String>> awaiting = new TreeMap<>();
+    compared.forEach((name, it) -> {
+      if (it.outcome().isView()) {
+        views.add(name);
+      }
+      if (!it.outcome().awaitingCutover().isEmpty()) {
+        awaiting.put(name, it.outcome().awaitingCutover());
+      }
+    });
+    return new FollowedDefinitions.Report(
+        views,
+        awaiting,
+        lastError.isEmpty()
+            && compared.values().stream().allMatch(it -> it.outcome().problems().isEmpty()));
+  }
+
+  /**
+   * @param isAsked whether a command waits for the result, so that nothing may be put off
+   */
+  private void compareAllOrReport(boolean isAsked) {
     try {
-      target.translatingErrors("following definitions in", this::compareAll);
+      target.translatingErrors("following definitions in", () -> compareAll(isAsked));
       lastError = "";
     } catch (RuntimeException e) {
       lockedOut =
@@ -167,13 +235,20 @@ public final class DefinitionFollower implements AutoCloseable {
                   .contains(known.failure().code());
       String error = String.valueOf(e.getMessage());
       if (!closed && !lockedOut && !error.equals(lastError)) {
-        report(error);
+        report(scope == DefinitionScope.DEFAULT ? withoutSetting(e) : error);
       }
       lastError = error;
     }
   }
 
-  private boolean compareAll() {
+  /** Explains an error to a user who has not asked for definitions. */
+  private static String withoutSetting(RuntimeException e) {
+    return "the target gets all documents, but may lack indexes, options or views: %s. To copy only documents, set `sink.definitions: false`"
+        .formatted(
+            e instanceof MillraceException known ? known.failure().message() : e.getMessage());
+  }
+
+  private boolean compareAll(boolean isAsked) {
     guard.run();
     Map<String, Map<Namespace, Definition>> inSource = new HashMap<>();
     Map<String, Map<Namespace, Definition>> inTarget = new HashMap<>();
@@ -192,11 +267,20 @@ public final class DefinitionFollower implements AutoCloseable {
         // A collection that the pipeline has not written can be another program's.
         if (writtenSources.contains(name)
             || listed.filter(it -> it.kind() == Definition.Kind.COLLECTION).isEmpty()) {
-          compare(
-              name,
-              Optional.ofNullable(
-                  inSource.computeIfAbsent(name.database(), source::list).get(name)),
-              listed);
+          Map<Namespace, Definition> database =
+              inSource.computeIfAbsent(name.database(), source::list);
+          Optional<Definition> original = Optional.ofNullable(database.get(name));
+          if (scope == DefinitionScope.DEFAULT) {
+            compareByDefault(
+                name,
+                original,
+                listed,
+                new ViewInputs(database, followed, altered),
+                writtenSources,
+                isAsked);
+          } else {
+            compare(name, wanted(original), listed, isAsked);
+          }
         }
       } catch (MongoCommandException e) {
         // Continue with the other collections. It is no error if this one was dropped or renamed.
@@ -216,7 +300,7 @@ public final class DefinitionFollower implements AutoCloseable {
 
   private Set<Namespace> followed(Set<Namespace> writtenSources) {
     Set<Namespace> followed = new TreeSet<>(writtenSources);
-    if (followsAllDefinitions) {
+    if (scope.followsChanges()) {
       followed.addAll(writer.own().sources());
     }
     copy.collections()
@@ -231,31 +315,72 @@ public final class DefinitionFollower implements AutoCloseable {
     return followed;
   }
 
-  private void compare(Namespace name, Optional<Definition> inSource, Optional<Definition> listed) {
-    Translation.Wanted wanted =
-        inSource
-            .flatMap(source::withIndexesAndShardKey)
-            .map(it -> source.translated(it, writer.catalog()))
-            .orElseGet(() -> new Translation.Wanted(Optional.empty(), List.of(), List.of()));
+  private Translation.Wanted wanted(Optional<Definition> original) {
+    return original
+        .flatMap(source::withIndexesAndShardKey)
+        .map(it -> source.translated(it, writer.catalog()))
+        .orElseGet(() -> new Translation.Wanted(Optional.empty(), List.of(), List.of()));
+  }
+
+  /** Copies a view only together with the collections that it reads. */
+  private void compareByDefault(
+      Namespace name,
+      Optional<Definition> original,
+      Optional<Definition> listed,
+      ViewInputs inputs,
+      Set<Namespace> writtenSources,
+      boolean isAsked) {
+    Optional<Definition> view = original.filter(it -> it.kind() == Definition.Kind.VIEW);
+    Optional<String> obstacle = Optional.empty();
+    if (view.isPresent() && !writtenSources.contains(name)) {
+      Set<Namespace> read = inputs.collections(view.get());
+      if (writtenSources.containsAll(read) && inputs.followed().containsAll(read)) {
+        listed
+            .filter(it -> !compared.containsKey(name) && !writer.isOwn(it))
+            .ifPresent(it -> defaultViews.pass(it, name, writer.own()));
+      } else if (read.stream().anyMatch(it -> isPending(it) && !writtenSources.contains(it))) {
+        return;
+      }
+      obstacle = inputs.obstacle(view.get()).map(why -> view.get() + ": " + why);
+    }
+    compare(
+        name,
+        obstacle
+            .map(it -> new Translation.Wanted(Optional.empty(), List.of(it), List.of()))
+            .orElseGet(() -> wanted(original)),
+        listed,
+        isAsked);
+  }
+
+  private boolean isPending(Namespace name) {
+    CollectionCopy state = copy.collections().get(name);
+    return state != null && state.isPending();
+  }
+
+  private void compare(
+      Namespace name, Translation.Wanted wanted, Optional<Definition> listed, boolean isAsked) {
     Compared last = compared.get(name);
     // isSame also compares the field order of index keys, which BsonDocument.equals ignores.
     if (last != null
+        && !isAsked
         && isSame(last.wanted(), wanted)
         && last.listed().equals(listed)
-        && (last.problems().isEmpty()
+        && (last.outcome().problems().isEmpty()
             || System.nanoTime() - last.atNanos() < RETRY_AFTER.toNanos())) {
       return;
     }
-    List<String> problems = new ArrayList<>(followsAllDefinitions ? wanted.problems() : List.of());
-    problems.addAll(align(name, wanted.definition(), listed));
+    Outcome aligned = align(name, wanted.definition(), listed, isAsked);
+    List<String> problems = new ArrayList<>(scope.followsChanges() ? wanted.problems() : List.of());
+    problems.addAll(aligned.problems());
     problems.stream()
-        .filter(it -> last == null || !last.problems().contains(it))
+        .filter(it -> last == null || !last.outcome().problems().contains(it))
         .forEach(it -> report(name, it));
     wanted.omitted().stream()
         .filter(
-            it -> followsAllDefinitions && (last == null || !last.wanted().omitted().contains(it)))
+            it -> scope.followsChanges() && (last == null || !last.wanted().omitted().contains(it)))
         .forEach(it -> report(name, "Millrace leaves out " + it));
-    compared.put(name, new Compared(wanted, listed, problems, System.nanoTime()));
+    Outcome outcome = new Outcome(problems, aligned.awaitingCutover(), aligned.isView());
+    compared.put(name, new Compared(wanted, listed, outcome, System.nanoTime()));
   }
 
   private static boolean isSame(Translation.Wanted one, Translation.Wanted other) {
@@ -263,47 +388,61 @@ public final class DefinitionFollower implements AutoCloseable {
         && one.definition().map(Definition::keys).equals(other.definition().map(Definition::keys));
   }
 
-  private List<String> align(
-      Namespace name, Optional<Definition> wanted, Optional<Definition> listed) {
+  private Outcome align(
+      Namespace name, Optional<Definition> wanted, Optional<Definition> listed, boolean isAsked) {
     Optional<Definition.Kind> kind = wanted.map(Definition::kind);
     Optional<Definition.Kind> present = listed.map(Definition::kind);
     boolean isCollection = present.equals(Optional.of(Definition.Kind.COLLECTION));
     if (isCollection && kind.equals(present)) {
       return listed
           .flatMap(writer.catalog()::withIndexesAndShardKey)
-          .map(it -> alignCollection(name, wanted.orElseThrow(), it))
-          .orElse(List.of());
+          .map(it -> alignCollection(name, wanted.orElseThrow(), it, isAsked))
+          .orElse(Outcome.NOTHING);
     }
-    if (!followsAllDefinitions || isCollection) {
-      // The code after this block handles views and time series, which only `definitions: true`
-      // replicates. This thread never drops a collection.
-      return List.of();
+    if (!scope.followsChanges() || isCollection) {
+      // The code after this block handles views and time series, which `indexes: true` does not
+      // replicate. This thread never drops a collection.
+      return Outcome.NOTHING;
     }
     if (kind.equals(Optional.of(Definition.Kind.VIEW))) {
       Definition view = wanted.orElseThrow();
-      return DefinitionWriter.isSameView(view, listed)
-          ? List.of()
-          : writer.replace(name, view, listed);
+      List<String> problems =
+          DefinitionWriter.isSameView(view, listed)
+              ? List.of()
+              : writer.replace(name, view, listed);
+      return new Outcome(problems, List.of(), problems.isEmpty());
     }
     if (listed.isPresent() && !kind.equals(present)) {
       writer.dropIfOwn(listed.get().name());
     }
-    return List.of();
+    return kind.equals(Optional.of(Definition.Kind.TIME_SERIES))
+        ? new Outcome(List.of(), List.of("the whole time series"), false)
+        : Outcome.NOTHING;
   }
 
-  private List<String> alignCollection(Namespace name, Definition wanted, Definition present) {
-    DefinitionPlan plan = writer.plan(wanted, present, DefinitionPlan.Phase.REPLICATING);
-    if (!followsAllDefinitions) {
-      return alignInitialIndexes(name, present, plan);
+  private Outcome alignCollection(
+      Namespace name, Definition wanted, Definition present, boolean isAsked) {
+    DefinitionPlan plan = writer.planWhileReplicating(wanted, present);
+    if (!scope.followsChanges()) {
+      return new Outcome(alignInitialIndexes(name, present, plan), List.of(), false);
     }
     List<String> problems = new ArrayList<>(plan.conflicts());
     plan.needingRebuild()
         .forEach(what ->
             problems.add(
-                "%s of target %s differs from the source's, so the cut-over will take longer to copy it. To avoid that, drop it in the target and run `millrace restart`"
-                    .formatted(what, present)));
+                "%s of target %s differs from the source's, so %sthe cut-over will take longer to copy it. To avoid that, drop it in the target and run `millrace restart`"
+                    .formatted(
+                        what,
+                        present,
+                        what.equals(DefinitionPlan.COLLATION)
+                            ? "queries can find other documents, and "
+                            : "")));
+    if (isAsked && plan.steps().stream().noneMatch(DefinitionStep.DropIndex.class::isInstance)) {
+      // The server may still build an index that a killed process has begun.
+      writer.checkReady(present, false);
+    }
     problems.addAll(writer.apply(present, plan.steps()));
-    return problems;
+    return new Outcome(problems, AwaitingCutover.of(wanted, present), false);
   }
 
   /**
@@ -341,6 +480,7 @@ public final class DefinitionFollower implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
+    failRequests();
     thread.interrupt();
     target.close();
   }

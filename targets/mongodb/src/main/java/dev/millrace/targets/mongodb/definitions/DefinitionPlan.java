@@ -29,6 +29,9 @@ public final class DefinitionPlan {
     FINAL
   }
 
+  /** One of the {@link #needingRebuild} differences. */
+  static final String COLLATION = "the collation";
+
   /** Before MongoDB 6.2, the size of a capped collection is rounded up to a multiple of this. */
   private static final int CAP_UNIT = 256;
 
@@ -237,7 +240,7 @@ public final class DefinitionPlan {
     BsonDocument options = wanted.options();
     BsonDocument existing = present.options();
     if (!IndexSpec.collation(options).equals(IndexSpec.collation(existing))) {
-      needingRebuild.add("the collation");
+      needingRebuild.add(COLLATION);
     }
     if (options.containsKey(Definition.CLUSTERED) != existing.containsKey(Definition.CLUSTERED)) {
       needingRebuild.add("the clustered index");
@@ -280,7 +283,7 @@ public final class DefinitionPlan {
     return validation;
   }
 
-  private static boolean hasPreAndPostImages(BsonDocument options) {
+  static boolean hasPreAndPostImages(BsonDocument options) {
     return options
         .getDocument(Definition.IMAGES, new BsonDocument())
         .getBoolean("enabled", BsonBoolean.FALSE)

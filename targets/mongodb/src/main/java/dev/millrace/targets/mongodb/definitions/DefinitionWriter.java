@@ -5,6 +5,7 @@ import com.mongodb.MongoCommandException;
 import com.mongodb.bulk.BulkWriteError;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.mongo.connection.MongoFailures;
+import dev.millrace.targets.mongodb.client.DefinitionScope;
 import dev.millrace.targets.mongodb.client.DroppedCollections;
 import dev.millrace.targets.mongodb.client.MongoSettings;
 import dev.millrace.targets.mongodb.client.TargetClient;
@@ -30,6 +31,7 @@ public final class DefinitionWriter {
   private final TargetClient target;
   private final Catalog catalog;
   private final OwnDefinitions own;
+  private final DefinitionScope scope;
   private final Runnable guard;
   private final Consumer<String> progress;
 
@@ -43,9 +45,20 @@ public final class DefinitionWriter {
       String pipeline,
       Runnable guard,
       Consumer<String> progress) {
+    this(target, config, pipeline, guard, progress, DefinitionScope.ALL);
+  }
+
+  DefinitionWriter(
+      TargetClient target,
+      MongoSettings config,
+      String pipeline,
+      Runnable guard,
+      Consumer<String> progress,
+      DefinitionScope scope) {
     this.target = target;
-    this.catalog = new Catalog(target.client());
+    this.catalog = Catalog.of(target.client(), scope);
     this.own = new OwnDefinitions(target, config.database(), pipeline);
+    this.scope = scope;
     this.guard = guard;
     this.progress = progress;
   }
@@ -63,6 +76,24 @@ public final class DefinitionWriter {
     // the server adds.
     Predicate<IndexSpec> isOwn = isOwn(present) ? any -> true : own.indexesOf(present);
     return new DefinitionPlan(wanted, present, isOwn, own.hasValidatorOf(present), phase);
+  }
+
+  /**
+   * By default, a collection keeps its pre- and post-images, because its own readers may need them.
+   * It also stays clustered or not.
+   */
+  DefinitionPlan planWhileReplicating(Definition wanted, Definition present) {
+    BsonDocument options = wanted.options().clone();
+    if (scope == DefinitionScope.DEFAULT) {
+      options.compute(Definition.CLUSTERED, (name, _) -> present.options().get(name));
+      if (DefinitionPlan.hasPreAndPostImages(present.options())) {
+        options.put(Definition.IMAGES, present.options().get(Definition.IMAGES));
+      }
+    }
+    return plan(
+        wanted.with(options, wanted.indexes(), wanted.shardKey()),
+        present,
+        DefinitionPlan.Phase.REPLICATING);
   }
 
   /** Whether this is a view or a time series that the pipeline has created. */

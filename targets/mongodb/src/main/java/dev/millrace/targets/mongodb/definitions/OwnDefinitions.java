@@ -5,6 +5,9 @@ import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.UpdateOptions;
 import dev.millrace.model.Namespace;
 import dev.millrace.targets.mongodb.client.TargetClient;
+import dev.millrace.targets.mongodb.state.Handover;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -22,7 +25,7 @@ import org.bson.BsonValue;
  * match a different object that a user creates under the same name.
  */
 public final class OwnDefinitions {
-  public static final String NAME = "definitions";
+  public static final String NAME = Handover.DEFINITIONS;
 
   private static final String MARKS = "marks";
   private static final String SOURCE = "source";
@@ -116,6 +119,18 @@ public final class OwnDefinitions {
   void move(BsonBinary from, BsonBinary to) {
     add(id(to), marks(id(from)), new BsonDocument());
     forget(from);
+  }
+
+  /** Returns the pipelines that have recorded this view as theirs. It reads all records. */
+  static List<String> creatorsOfView(TargetClient target, String ownDatabase, Definition view) {
+    return target
+        .collection(new Namespace(ownDatabase, NAME))
+        .find(
+            Filters.and(
+                Filters.eq("_id.on", view.name().toString()),
+                Filters.eq(MARKS, view.viewFingerprint())))
+        .map(record -> record.getDocument("_id").getString("pipeline").getValue())
+        .into(new ArrayList<>());
   }
 
   /** Returns the source names of the views and time series that the pipeline has created. */

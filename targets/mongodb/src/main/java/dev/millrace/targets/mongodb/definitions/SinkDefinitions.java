@@ -1,12 +1,20 @@
 package dev.millrace.targets.mongodb.definitions;
 
+import com.mongodb.MongoCommandException;
+import com.mongodb.MongoException;
+import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.mongo.connection.MongoClients;
+import dev.millrace.source.mongo.connection.MongoFailures;
+import dev.millrace.targets.mongodb.client.BsonValues;
+import dev.millrace.targets.mongodb.client.DefinitionScope;
+import dev.millrace.targets.mongodb.client.DroppedCollections;
 import dev.millrace.targets.mongodb.client.MongoSettings;
 import dev.millrace.targets.mongodb.client.TargetClient;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.slf4j.Logger;
@@ -14,19 +22,22 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Changes the options and indexes that must be right before a batch is written, such as those of a
- * new collection. {@link DefinitionFollower} makes all other changes in the background. Used if
- * {@code indexes} or {@code definitions} is set.
+ * new collection. {@link DefinitionFollower} makes all other changes in the background. Not used
+ * with {@link DefinitionScope#NONE}.
  */
 public final class SinkDefinitions implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SinkDefinitions.class);
   private static final List<String> OPTIONS_COPIED_WITH_INDEXES =
       List.of(Definition.CLUSTERED, Definition.IMAGES);
 
+  /** Recorded in {@link OwnDefinitions} for a collection that began with the source's collation. */
+  private static final String SOURCE_COLLATION = "collation of the source";
+
   private final TargetClient target;
   private final SourceDefinitions source;
   private final DefinitionWriter writer;
   private final DefinitionFollower follower;
-  private final boolean followsAllDefinitions;
+  private final DefinitionScope scope;
   private Map<Namespace, BsonDocument> created = Map.of();
 
   /**
@@ -34,19 +45,20 @@ public final class SinkDefinitions implements AutoCloseable {
    *
    * @param guard throws if this process may no longer change the target
    */
-  public SinkDefinitions(
-      TargetClient target, MongoSettings config, String pipeline, Runnable guard) {
+  SinkDefinitions(TargetClient target, MongoSettings config, String pipeline, Runnable guard) {
     this.target = target;
-    this.source = new SourceDefinitions(config, MongoClients.connect(config.source().reveal()));
+    this.scope = config.definitions();
+    this.source =
+        new SourceDefinitions(config, MongoClients.connect(config.source().reveal()), scope);
     this.writer =
         new DefinitionWriter(
             target,
             config,
             pipeline,
             guard,
-            line -> LOG.debug("pipeline {}: target {}", pipeline, line));
+            line -> LOG.debug("pipeline {}: target {}", pipeline, line),
+            scope);
     this.follower = new DefinitionFollower(config, pipeline, source, guard);
-    this.followsAllDefinitions = config.definitions();
   }
 
   public DefinitionFollower follower() {
@@ -59,10 +71,44 @@ public final class SinkDefinitions implements AutoCloseable {
   }
 
   /**
+   * Creates the target collection of a source collection.
+   *
+   * @param create runs the command with these options
+   */
+  public void create(Namespace name, Consumer<BsonDocument> create) {
+    // A hosted target can refuse the storage options. Queries depend only on the collation.
+    if (!attempt(() -> create.accept(options(name)))
+        && !attempt(
+            () -> create.accept(BsonValues.only(options(name), List.of(IndexSpec.COLLATION))))) {
+      create.accept(new BsonDocument());
+    }
+  }
+
+  /**
+   * Runs a step, and returns false if a server refuses it. What no setting has asked for must not
+   * hold back documents. {@link DefinitionFollower} meets the same refusal, and reports it.
+   */
+  private boolean attempt(Runnable step) {
+    try {
+      step.run();
+      return true;
+    } catch (MongoException | MillraceException e) {
+      if (scope == DefinitionScope.DEFAULT
+          && (e instanceof MillraceException ? e.getCause() : e)
+              instanceof MongoCommandException answer
+          && !MongoFailures.isTransient(answer)
+          && !DroppedCollections.causedError(answer)) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  /**
    * Returns the options for a new collection. Prefers those of its create event, because the name
    * may belong to another source collection by now.
    */
-  public BsonDocument options(Namespace name) {
+  private BsonDocument options(Namespace name) {
     BsonDocument options =
         Optional.ofNullable(created.get(name))
             .or(() ->
@@ -71,28 +117,42 @@ public final class SinkDefinitions implements AutoCloseable {
                     .filter(it -> it.kind() == Definition.Kind.COLLECTION)
                     .map(Definition::options))
             .orElseGet(BsonDocument::new);
-    return Definition.toCreate(
-        options, followsAllDefinitions ? Definition.INITIAL_OPTIONS : OPTIONS_COPIED_WITH_INDEXES);
+    BsonDocument copied =
+        Definition.toCreate(
+            options,
+            scope.followsChanges() ? Definition.INITIAL_OPTIONS : OPTIONS_COPIED_WITH_INDEXES);
+    if (scope == DefinitionScope.DEFAULT) {
+      // It changes no answer, but slows each batch: to find some ids in a clustered collection,
+      // MongoDB 8.0 reads all documents between the least and the greatest of them.
+      copied.remove(Definition.CLUSTERED);
+    }
+    return copied;
   }
 
   /** Gives a collection its indexes and shard key while it is empty, when that is fast. */
   public void createInitialIndexes(Namespace name, Namespace targetName) {
-    writer
-        .catalog()
-        .read(targetName)
-        .ifPresent(present -> {
-          writer.own().add(present, DefinitionFollower.STARTED_EMPTY);
-          source
-              .wantedCollection(name, writer.catalog())
-              .ifPresent(wanted -> createInitialIndexes(name, wanted, present));
-        });
+    attempt(() ->
+        writer
+            .catalog()
+            .read(targetName)
+            .ifPresent(present -> {
+              writer.own().add(present, DefinitionFollower.STARTED_EMPTY);
+              if (scope == DefinitionScope.DEFAULT
+                  && collationOf(name)
+                      .equals(Optional.of(IndexSpec.collation(present.options())))) {
+                writer.own().add(present, SOURCE_COLLATION);
+              }
+              source
+                  .wantedCollection(name, writer.catalog())
+                  .ifPresent(wanted -> createInitialIndexes(name, wanted, present));
+            }));
   }
 
   private void createInitialIndexes(Namespace name, Definition wanted, Definition present) {
     List<DefinitionStep> steps =
-        writer.plan(wanted, present, DefinitionPlan.Phase.REPLICATING).steps().stream()
+        writer.planWhileReplicating(wanted, present).steps().stream()
             .filter(it ->
-                followsAllDefinitions
+                scope.followsChanges()
                     || it instanceof DefinitionStep.DropIndex
                     || it instanceof DefinitionStep.CreateIndex)
             .toList();
@@ -102,9 +162,48 @@ public final class SinkDefinitions implements AutoCloseable {
     }
   }
 
+  private Optional<BsonDocument> collationOf(Namespace name) {
+    return source
+        .listed(name)
+        .filter(it -> it.kind() == Definition.Kind.COLLECTION)
+        .map(it -> IndexSpec.collation(it.options()));
+  }
+
+  /**
+   * Changes the collation before a snapshot, if the source has replaced its collection without an
+   * event, as between two scans. The former collation could take two of the new ids for equal. The
+   * documents stay, because only the end of the snapshot may delete them.
+   */
+  public void renewCollation(Namespace name, Namespace targetName) {
+    // The copy within the target would lose a shard key, which this catalog does not read.
+    if (scope != DefinitionScope.DEFAULT || writer.catalog().isSharded()) {
+      return;
+    }
+    attempt(() ->
+        collationOf(name)
+            .ifPresent(collation ->
+                writer
+                    .catalog()
+                    .listed(targetName)
+                    .filter(it -> !IndexSpec.collation(it.options()).equals(collation))
+                    .filter(it -> writer.own().marks(it).contains(SOURCE_COLLATION))
+                    .flatMap(writer.catalog()::withIndexesAndShardKey)
+                    .ifPresent(it ->
+                        rebuild(
+                            it,
+                            it.options().clone().append(IndexSpec.COLLATION, collation),
+                            DefinitionPlan.COLLATION))));
+  }
+
+  private void rebuild(Definition present, BsonDocument options, String why) {
+    Definition wanted = present.with(options, present.indexes(), present.shardKey());
+    CollectionRebuild.run(target, writer, present, wanted, why, target.collection(present.name()))
+        .forEach(DefinitionFollower::report);
+  }
+
   /** Removes a cap until the cut-over, because transactions cannot write to a capped collection. */
   public void removeCap(Namespace targetName) {
-    if (!followsAllDefinitions) {
+    if (scope != DefinitionScope.ALL) {
       return;
     }
     writer
@@ -118,15 +217,16 @@ public final class SinkDefinitions implements AutoCloseable {
                   .formatted(capped));
           BsonDocument options = capped.options().clone();
           options.keySet().removeAll(Definition.CAP);
-          Definition wanted = capped.with(options, capped.indexes(), capped.shardKey());
-          CollectionRebuild.run(
-                  target, writer, capped, wanted, "the capped size", target.collection(targetName))
-              .forEach(DefinitionFollower::report);
+          rebuild(capped, options, "the capped size");
         });
   }
 
   /** Drops the pipeline's indexes that the source no longer has. */
   public void dropObsoleteIndexes(Namespace name, Namespace targetName) {
+    attempt(() -> planAndDropIndexes(name, targetName));
+  }
+
+  private void planAndDropIndexes(Namespace name, Namespace targetName) {
     Optional<Definition> present = writer.catalog().read(targetName);
     Optional<Definition> wanted = source.wantedCollection(name, writer.catalog());
     if (present.isEmpty() || wanted.isEmpty()) {
@@ -141,7 +241,7 @@ public final class SinkDefinitions implements AutoCloseable {
 
   /** Drops the pipeline's own view or time series of this name. Returns whether there was one. */
   public boolean dropIfOwn(Namespace targetName) {
-    return followsAllDefinitions && writer.dropIfOwn(targetName);
+    return scope.followsChanges() && writer.dropIfOwn(targetName);
   }
 
   public void dropped(BsonBinary collection) {

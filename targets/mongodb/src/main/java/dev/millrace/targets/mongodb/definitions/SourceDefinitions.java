@@ -5,6 +5,7 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.mongo.connection.MongoFailures;
+import dev.millrace.targets.mongodb.client.DefinitionScope;
 import dev.millrace.targets.mongodb.client.DocumentRules;
 import dev.millrace.targets.mongodb.client.MongoSettings;
 import dev.millrace.targets.mongodb.client.TargetNames;
@@ -25,8 +26,12 @@ public final class SourceDefinitions implements AutoCloseable {
 
   /** Takes ownership of the client, and closes it in {@code close}. */
   public SourceDefinitions(MongoSettings config, MongoClient client) {
+    this(config, client, DefinitionScope.ALL);
+  }
+
+  SourceDefinitions(MongoSettings config, MongoClient client, DefinitionScope scope) {
     this.client = client;
-    this.catalog = new Catalog(client);
+    this.catalog = Catalog.of(client, scope);
     this.names = new TargetNames(config.namespaces());
     this.altered = config.altered();
   }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -20,8 +21,7 @@ import org.bson.BsonValue;
  * target's names, and without what depends on {@linkplain DocumentRules altered fields}.
  */
 public final class Translation {
-  private static final String ALTERED =
-      "it depends on a field that is private or not in the projection";
+  static final String ALTERED = "it depends on a field that is private or not in the projection";
   private static final Set<String> GEOSPATIAL = Set.of("2d", "2dsphere", "2dsphere_bucket");
 
   /** Options that describe how a server stores a collection, and mean nothing to its users. */
@@ -37,6 +37,7 @@ public final class Translation {
   private final DocumentRules altered;
   private final List<String> omitted = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
+  private final Set<Namespace> inputs = new TreeSet<>();
 
   /**
    * The result of translating one collection, view or time series.
@@ -65,6 +66,13 @@ public final class Translation {
             : Optional.of(source.with(it.options(), it.indexes(), it.shardKey(targetIsSharded)));
     return new Wanted(
         wanted.map(one -> one.named(names.of(source.name()))), it.omitted, it.problems);
+  }
+
+  /** Returns the source names of the collections and views that a view reads directly. */
+  static Set<Namespace> inputsOf(Definition view) {
+    Translation it = new Translation(view, new TargetNames(Map.of()), DocumentRules.NONE);
+    it.view();
+    return it.inputs;
   }
 
   private void omit(String what, String why) {
@@ -114,18 +122,21 @@ public final class Translation {
     Namespace name = source.name();
     String what = "index " + index.name();
     BsonDocument key = index.key();
+    BsonDocument filter = index.document().getDocument(IndexSpec.FILTER, new BsonDocument());
     boolean rejects =
         key.entrySet().stream()
-            .anyMatch(it ->
-                it.getValue() instanceof BsonString kind
-                    && GEOSPATIAL.contains(kind.getValue())
-                    && altered.isAltered(name, it.getKey()));
+                .anyMatch(it ->
+                    it.getValue() instanceof BsonString kind
+                        && GEOSPATIAL.contains(kind.getValue())
+                        && altered.isAltered(name, it.getKey()))
+            || (index.document().get("language_override") instanceof BsonString language
+                && altered.replacesFieldNamed(name, language.getValue()));
     boolean losesUnique =
         (index.is(IndexSpec.UNIQUE) || index.is(IndexSpec.PREPARE_UNIQUE))
             && !key.keySet().stream().allMatch(path -> altered.staysDistinct(name, path));
     if (rejects
-        || altered.mayReveal(
-            name, index.document().getDocument(IndexSpec.FILTER, new BsonDocument()))
+        || altered.mayReveal(name, filter)
+        || altered.testsAlteredField(name, filter)
         || (losesUnique && DefinitionPlan.hasNonUniqueTwin(index, source))) {
       omit(what, ALTERED);
       return Optional.empty();
@@ -194,7 +205,9 @@ public final class Translation {
 
   private void rename(BsonDocument holder, String field) {
     if (holder.get(field) instanceof BsonString collection) {
-      Namespace read = names.of(new Namespace(source.name().database(), collection.getValue()));
+      Namespace input = new Namespace(source.name().database(), collection.getValue());
+      inputs.add(input);
+      Namespace read = names.of(input);
       if (!read.database().equals(names.of(source.name()).database())) {
         problems.add(
             "%s reads %s, but a view can only read its own database. Map both to the same database with `sink.namespaces`"

@@ -1,6 +1,13 @@
 package dev.millrace.targets.mongodb.state;
 
 import com.mongodb.client.ClientSession;
+import com.mongodb.client.MongoCollection;
+import com.mongodb.client.model.DeleteManyModel;
+import com.mongodb.client.model.Filters;
+import com.mongodb.client.model.UpdateOneModel;
+import com.mongodb.client.model.UpdateOptions;
+import com.mongodb.client.model.Updates;
+import com.mongodb.client.model.WriteModel;
 import dev.millrace.model.Namespace;
 import dev.millrace.owner.Claim;
 import dev.millrace.owner.OwnerMessages;
@@ -14,9 +21,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.bson.BsonBinary;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.bson.conversions.Bson;
 
 /** What changes besides the claims when collections pass from other pipelines to this one. */
-final class Handover {
+public final class Handover {
+  /** The collection that records which indexes and views each pipeline has created. */
+  public static final String DEFINITIONS = "definitions";
+
   private final TargetClient target;
   private final MongoSettings config;
   private final WrittenCollections written;
@@ -91,6 +104,34 @@ final class Handover {
     });
     written.delete(session, lost);
     written.save(session, inherited);
+    passIndexes(session, winner);
+  }
+
+  /** An index that the winner did not know as Millrace's would stay when the source drops it. */
+  private void passIndexes(ClientSession session, String winner) {
+    if (lost.isEmpty()) {
+      return;
+    }
+    MongoCollection<BsonDocument> records =
+        target.collection(new Namespace(config.database(), DEFINITIONS));
+    Bson ofLosers =
+        Filters.in("_id", lost.stream().map(it -> recordId(it.pipeline(), it.uuid())).toList());
+    List<WriteModel<BsonDocument>> writes = new ArrayList<>();
+    for (BsonDocument each : records.find(session, ofLosers)) {
+      writes.add(
+          new UpdateOneModel<>(
+              Filters.eq(recordId(winner, each.getDocument("_id").getBinary("on"))),
+              Updates.addEachToSet("marks", each.getArray("marks").getValues()),
+              new UpdateOptions().upsert(true)));
+    }
+    if (!writes.isEmpty()) {
+      writes.add(new DeleteManyModel<>(ofLosers));
+      records.bulkWrite(session, writes);
+    }
+  }
+
+  private static BsonDocument recordId(String pipeline, BsonBinary collection) {
+    return new BsonDocument("pipeline", new BsonString(pipeline)).append("on", collection);
   }
 
   void committed() {

@@ -22,8 +22,11 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.owner.EarlierPipeline;
 import dev.millrace.owner.OwnerMessages;
+import dev.millrace.settings.Words;
+import dev.millrace.targets.mongodb.client.DefinitionScope;
 import dev.millrace.targets.mongodb.client.TargetClient;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
@@ -49,6 +52,9 @@ public final class StateDocument {
   /** Present from the loss of a collection to another pipeline until the next start. */
   private static final String LOST = "lost";
 
+  /** The {@link DefinitionScope} of the last start. A document without it has copied none. */
+  private static final String DEFINITIONS = "definitions";
+
   private final TargetClient target;
   private final MongoCollection<BsonDocument> states;
   private final BsonString pipeline;
@@ -66,8 +72,10 @@ public final class StateDocument {
    *
    * @param steps the drops, renames and sweeps that the last transaction planned; they may be
    *     complete already
+   * @param definitions what the last start has copied
    */
-  public record Stored(Optional<Checkpoint> checkpoint, BsonArray steps) {}
+  public record Stored(
+      Optional<Checkpoint> checkpoint, BsonArray steps, DefinitionScope definitions) {}
 
   /**
    * Makes this session the only writer. It first aborts the previous writer's open transaction,
@@ -107,7 +115,37 @@ public final class StateDocument {
     term = next;
     Optional<Checkpoint> own = checkpointIn(found);
     batches.startAfter(own);
-    return new Stored(own, found.getArray(STEPS, new BsonArray()));
+    return new Stored(own, found.getArray(STEPS, new BsonArray()), definitionsIn(found));
+  }
+
+  /** Reads which definitions the pipeline has copied since its last start. */
+  public DefinitionScope definitions() {
+    return definitionsIn(states.find(id()).first());
+  }
+
+  /** Whether the pipeline has {@link DefinitionScope#DEFAULT}, and no cut-over has ended it. */
+  public boolean followsDefinitionsByDefault() {
+    BsonDocument found = states.find(id()).first();
+    return found != null
+        && !found.containsKey(CUTOVER_FIELD)
+        && definitionsIn(found) == DefinitionScope.DEFAULT;
+  }
+
+  /** Stores the choice of this start. It outlasts the checkpoint, as the collections do. */
+  public void saveDefinitions(DefinitionScope scope) {
+    if (states
+            .updateOne(
+                writerFilter(), Updates.set(DEFINITIONS, scope.name().toLowerCase(Locale.ROOT)))
+            .getMatchedCount()
+        == 0) {
+      throw takeoverFailure(term);
+    }
+  }
+
+  private static DefinitionScope definitionsIn(@Nullable BsonDocument found) {
+    return found != null && found.get(DEFINITIONS) instanceof BsonString word
+        ? Words.of(DefinitionScope.class).apply(word.getValue()).orElse(DefinitionScope.NONE)
+        : DefinitionScope.NONE;
   }
 
   /** Reads the term and the checkpoint; empty if the pipeline has no document. */

@@ -96,6 +96,13 @@ public final class BatchPart {
     return edits;
   }
 
+  /** The collection whose snapshot begins after this part. */
+  Optional<Namespace> beginsSnapshotOf() {
+    return step instanceof TableStep.Reset reset
+        ? Optional.of(reset.namespace())
+        : Optional.empty();
+  }
+
   boolean hasStep() {
     return step != null;
   }

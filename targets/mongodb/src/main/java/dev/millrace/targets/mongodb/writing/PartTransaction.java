@@ -148,6 +148,9 @@ public final class PartTransaction implements Tables<RuntimeException> {
   /** Finds or creates the target collections. The transaction needs their UUIDs. */
   private Map<Namespace, Optional<BsonBinary>> lookUpCollections() {
     plan = new CollectionSteps.Plan();
+    part.beginsSnapshotOf()
+        .filter(it -> !isLeftOut(it))
+        .ifPresent(it -> succeeds(Set.of(it), () -> components.collections().renewCollation(it)));
     components
         .collections()
         .preload(part.edits().keySet().stream().filter(components.written()::has).toList());

@@ -10,6 +10,7 @@ import dev.millrace.targets.mongodb.client.DroppedCollections;
 import dev.millrace.targets.mongodb.client.TargetClient;
 import dev.millrace.targets.mongodb.client.TargetCollection;
 import dev.millrace.targets.mongodb.client.TargetNames;
+import dev.millrace.targets.mongodb.definitions.DefaultViews;
 import dev.millrace.targets.mongodb.definitions.SinkDefinitions;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.bson.BsonBinary;
@@ -44,7 +46,7 @@ public final class TargetCollections {
   private final TargetClient target;
   private final TargetNames names;
   private final String ownDatabase;
-  private final Optional<SinkDefinitions> definitions;
+  private final Supplier<Optional<SinkDefinitions>> definitions;
   private final Runnable guard;
   private final Map<Namespace, TargetCollection> cache = new HashMap<>();
 
@@ -60,7 +62,7 @@ public final class TargetCollections {
       TargetClient target,
       TargetNames names,
       String ownDatabase,
-      Optional<SinkDefinitions> definitions,
+      Supplier<Optional<SinkDefinitions>> definitions,
       Runnable guard) {
     this.target = target;
     this.names = names;
@@ -87,17 +89,47 @@ public final class TargetCollections {
     TargetCollection known = cache.get(source);
     if (known == null) {
       Namespace targetName = nameOf(source);
-      definitions.ifPresent(it -> it.removeCap(targetName));
-      known = findByTargetName(targetName).orElseGet(() -> createFor(source, targetName));
-      if (definitions.isPresent() && isEmpty(targetName)) {
+      definitions.get().ifPresent(it -> it.removeCap(targetName));
+      known = findOrFreeName(targetName).orElseGet(() -> createFor(source, targetName));
+      if (definitions.get().isPresent() && isEmpty(targetName)) {
         // Do this for any empty collection: a crash after its creation can leave it without
         // indexes.
-        definitions.get().createInitialIndexes(source, targetName);
+        definitions.get().orElseThrow().createInitialIndexes(source, targetName);
       }
       cache.put(source, known);
       target.noteProgress();
     }
     return known;
+  }
+
+  /** See {@link SinkDefinitions#renewCollation}. */
+  void renewCollation(Namespace source) {
+    definitions
+        .get()
+        .ifPresent(it -> {
+          cache.remove(source);
+          it.renewCollation(source, nameOf(source));
+        });
+  }
+
+  private Optional<TargetCollection> findOrFreeName(Namespace targetName) {
+    try {
+      return findByTargetName(targetName);
+    } catch (MillraceException e) {
+      if (isAboutView(e) && new DefaultViews(target, ownDatabase).drop(targetName, guard)) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  /** Whether the error is only that the name has a view, which {@link #of} would drop. */
+  public boolean canFreeName(Namespace source, RuntimeException e) {
+    return isAboutView(e) && new DefaultViews(target, ownDatabase).has(nameOf(source));
+  }
+
+  private static boolean isAboutView(RuntimeException e) {
+    return e instanceof MillraceException it && it.failure().code().equals("MR-MONGODB-VIEW");
   }
 
   /**
@@ -111,7 +143,7 @@ public final class TargetCollections {
     }
     try {
       cache.putAll(
-          new CollectionFinder(target, definitions.isPresent())
+          new CollectionFinder(target, definitions.get().isPresent())
               .find(unknown, this::nameOf, this::writtenIdsName));
     } catch (MongoException | MillraceException e) {
       LOG.debug("looking for several collections at once", e);
@@ -131,7 +163,7 @@ public final class TargetCollections {
     try {
       return find(source);
     } catch (MillraceException e) {
-      if (e.failure().code().equals("MR-MONGODB-VIEW")) {
+      if (isAboutView(e)) {
         return Optional.empty();
       }
       throw e;
@@ -160,7 +192,11 @@ public final class TargetCollections {
 
   private TargetCollection createFor(Namespace source, Namespace targetName) {
     guard.run();
-    create(targetName, definitions.map(it -> it.options(source)).orElseGet(BsonDocument::new));
+    definitions
+        .get()
+        .ifPresentOrElse(
+            it -> it.create(source, options -> create(targetName, options)),
+            () -> create(targetName));
     return findByTargetName(targetName)
         .orElseThrow(() -> DroppedCollections.afterCreation(targetName, target.name()));
   }
@@ -171,8 +207,8 @@ public final class TargetCollections {
    * drops none: the background thread that copies index changes may just have dropped one.
    */
   boolean dropObsoleteIndexes(Namespace source) {
-    definitions.ifPresent(it -> it.dropObsoleteIndexes(source, nameOf(source)));
-    return definitions.isPresent();
+    definitions.get().ifPresent(it -> it.dropObsoleteIndexes(source, nameOf(source)));
+    return definitions.get().isPresent();
   }
 
   /**
@@ -180,7 +216,7 @@ public final class TargetCollections {
    * updates the record of the indexes that it owns.
    */
   void rename(TargetCollection from, Namespace to, Runnable command) {
-    definitions.ifPresentOrElse(it -> it.rename(command, from.uuid(), to), command);
+    definitions.get().ifPresentOrElse(it -> it.rename(command, from.uuid(), to), command);
   }
 
   public boolean isEmpty(Namespace targetName) {
@@ -210,7 +246,7 @@ public final class TargetCollections {
     return found;
   }
 
-  /** Creates one of Millrace's own collections, if it is missing. */
+  /** Creates a collection without options, if it is missing. */
   public void create(Namespace targetName) {
     create(targetName, new BsonDocument());
   }
@@ -302,7 +338,7 @@ public final class TargetCollections {
             .runCommand(
                 new BsonDocument("drop", new BsonString(it.name().collection()))
                     .append("collectionUUID", it.uuid())));
-    definitions.ifPresent(all -> all.dropped(it.uuid()));
+    definitions.get().ifPresent(all -> all.dropped(it.uuid()));
   }
 
   private Optional<BsonBinary> uuidOf(Namespace targetName) {
@@ -317,7 +353,7 @@ public final class TargetCollections {
     }
     BsonValue uuid = listed.getDocument("info", new BsonDocument()).get("uuid");
     if (uuid == null || !listed.getString("type").getValue().equals("collection")) {
-      if (definitions.filter(it -> it.dropIfOwn(targetName)).isPresent()) {
+      if (definitions.get().filter(it -> it.dropIfOwn(targetName)).isPresent()) {
         return Optional.empty();
       }
       throw notACollection(targetName);
