@@ -80,7 +80,7 @@ import tools.jackson.databind.json.JsonMapper;
       "  secondary_reads  snapshots or all: read documents, or also changes, from a secondary. Default: snapshots if the URI has readPreference=secondary, or else none.",
       "  secondary_tags  The tags of that secondary, such as use:reports. Default: any secondary.",
       "  include_schemas_in_destination_stream_name  true: name streams database_collection. Default: false.",
-      "  describe_all_fields  true: give each field one type in schemas, which targets that load tables require. Default: false.",
+      "  describe_all_fields  true or false: whether schemas give each field a type, which targets that load tables require. Default: yes for new streams with connection_string, unless the catalog declares types; no with host.",
       "",
       "Example:",
       "  ./millrace tap --config config.json --discover > catalog.json",
@@ -375,7 +375,7 @@ final class TapCommand implements Callable<Integer> {
         "ssl": "true: use TLS; default false",
         "verify_mode": "false: accept any TLS certificate; default true",
         "include_schemas_in_destination_stream_name": "true: name streams database_collection; default false",
-        "describe_all_fields": "true: give each field one type in schemas, which targets that load tables require; default false"
+        "describe_all_fields": "true or false: whether schemas give each field a type, which targets that load tables require; default: yes for new streams with connection_string, unless the catalog declares types; no with host"
       }
     }\
     """

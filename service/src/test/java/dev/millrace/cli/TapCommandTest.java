@@ -86,7 +86,7 @@ class TapCommandTest {
     ObjectNode metadata = (ObjectNode) stream.path("metadata").path(0).path("metadata");
     assertThat(metadata.toString())
         .isEqualTo(
-            "{\"table-key-properties\":[\"_id\"],\"database-name\":\"%s\",\"row-count\":1,\"is-view\":false,\"valid-replication-keys\":[\"_id\",\"at\"]}"
+            "{\"table-key-properties\":[\"_id\"],\"database-name\":\"%s\",\"row-count\":1,\"is-view\":false,\"valid-replication-keys\":[\"_id\",\"at\"],\"fields-listed\":true}"
                 .formatted(database));
     assertThat(found.out()).doesNotContain(database + "-view");
 

@@ -20,8 +20,7 @@ final class DeclaredSchema {
 
   /** Whether the catalog has more than the {@code {"type": "object"}} that discovery writes. */
   static boolean exists(TapStream stream) {
-    return !stream.fields().described()
-        && stream.fields().schema().propertyNames().stream().anyMatch(it -> !it.equals("type"));
+    return stream.fields().schema().propertyNames().stream().anyMatch(it -> !it.equals("type"));
   }
 
   /** Discovery lists a field with nothing but the names of its own fields, which is no type. */

@@ -1,11 +1,16 @@
 package dev.millrace.tap;
 
+import dev.millrace.model.Failure;
+import dev.millrace.model.Namespace;
 import dev.millrace.tap.read.Tables;
 import dev.millrace.tap.read.Tables.Found;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
@@ -13,6 +18,9 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Lists the collections that the user may read, in the catalog format of tap-mongodb. */
 public final class Discovery {
+  /** Marks a stream whose fields discovery has listed. Catalogs of tap-mongodb and 1.3 lack it. */
+  static final String FIELDS_LISTED = "fields-listed";
+
   private static final JsonMapper MAPPER =
       JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
 
@@ -24,9 +32,9 @@ public final class Discovery {
   private Discovery() {}
 
   /**
-   * Returns the catalog as indented JSON. With {@code describe_all_fields} it lists field names, so
-   * that orchestrators such as Meltano can select them. It lists no types, because a type in a
-   * catalog counts as the user's declaration.
+   * Returns the catalog as indented JSON. If streams are described, it lists field names, so that
+   * orchestrators such as Meltano can select them. It lists no types, because a type in a catalog
+   * counts as the user's declaration.
    */
   public static String catalog(Tables tables, TapConfig config) {
     ObjectNode catalog = MAPPER.createObjectNode();
@@ -37,21 +45,60 @@ public final class Discovery {
     for (String database : databases) {
       for (Found found : tables.collections(database)) {
         ObjectNode stream = streams.addObject();
-        stream(stream, found);
-        if (config.everyField()) {
+        ObjectNode own = stream(stream, found);
+        if (config.describing().listsFields()) {
+          own.put(FIELDS_LISTED, true);
           ObjectNode schema = stream.withObjectProperty("schema");
           ArrayNode metadata = stream.withArrayProperty("metadata");
           ArrayNode root = MAPPER.createArrayNode();
           // An empty collection needs the entry for unlisted fields too.
           fields(new BsonDocument(), root, schema, metadata);
-          tables.sample(found.namespace(), document -> fields(document, root, schema, metadata));
+          sample(tables, found.namespace(), document -> fields(document, root, schema, metadata));
+          fillEmptySchemas(schema);
         }
       }
     }
     return MAPPER.writeValueAsString(catalog);
   }
 
-  private static void stream(ObjectNode stream, Found found) {
+  /** Retries, because a job may drop or replace any collection, also one that nobody selects. */
+  private static void sample(Tables tables, Namespace collection, Consumer<BsonDocument> each) {
+    try {
+      new TapRetries(false, new CountDownLatch(1), System::nanoTime)
+          .answer(() -> {
+            tables.sample(collection, each);
+            return collection;
+          });
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw Failure.fatal("MR-TAP-STOPPED", "the discovery was interrupted", e);
+    }
+  }
+
+  /** Returns a stream's schema with only what the user has added to the listed names. */
+  static JsonNode withoutListedFields(JsonNode schema) {
+    JsonNode declared = schema.deepCopy();
+    removeListed(declared);
+    return declared;
+  }
+
+  private static void removeListed(JsonNode schema) {
+    if (schema.path("properties") instanceof ObjectNode fields) {
+      fields.valueStream().filter(it -> it.size() == 1).forEach(Discovery::removeListed);
+      fields.removeIf(it -> it.isObject() && it.isEmpty());
+      if (fields.isEmpty()) {
+        ((ObjectNode) schema).remove("properties");
+      }
+    }
+  }
+
+  /** Meltano warns that a selected or excluded field was not found, if its schema is empty. */
+  private static void fillEmptySchemas(JsonNode schema) {
+    schema.withObjectProperty("properties").values().forEach(Discovery::fillEmptySchemas);
+  }
+
+  /** Returns the stream's own metadata. */
+  private static ObjectNode stream(ObjectNode stream, Found found) {
     String collection = found.namespace().collection();
     stream.put("table_name", collection);
     stream.put("stream", collection);
@@ -67,6 +114,7 @@ public final class Discovery {
     found.indexed().forEach(it -> metadata.withArrayProperty("valid-replication-keys").add(it));
     stream.put("tap_stream_id", found.namespace().database() + "-" + collection);
     stream.putObject("schema").put("type", "object");
+    return metadata;
   }
 
   /** Adds the fields of an object, or of the objects in an array, that are not listed yet. */

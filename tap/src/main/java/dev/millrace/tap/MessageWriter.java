@@ -86,6 +86,24 @@ final class MessageWriter {
     }
     out.ascii(", \"key_properties\": [\"_id\"]}\n");
     changed.add(stream);
+    warnOfFurtherColumns(stream);
+  }
+
+  private void warnOfFurtherColumns(TapStream stream) {
+    SingerColumns of = columns.get(stream);
+    if (of != null) {
+      of.takeNewFurtherNames()
+          .forEach((field, name) ->
+              Warning.of(
+                      "MR-TAP-VALUES",
+                      "{stream}: some values of the field {field} arrive as text in the column {name}, because they have another type than its column",
+                      stream.id(),
+                      field,
+                      name)
+                  .advice("To have all values in one column, correct those documents")
+                  .about(stream.namespace())
+                  .log(MessageWriter.class));
+    }
   }
 
   /**

@@ -27,6 +27,8 @@ public final class OtherTaps {
       "give the server, the login and the options in connection_string";
   private static final String SELECT =
       "select the streams in the catalog (in Meltano: select: [DATABASE-COLLECTION.*])";
+  private static final String INFER =
+      "use connection_string, with which the tap describes all fields";
   private static final String RENAME = "set the name in the catalog's key stream";
   private static final String NEW_TABLES =
       "Millrace's records and stream names differ, so load them into new tables";
@@ -50,7 +52,7 @@ public final class OtherTaps {
         new Key(
             "stream_maps",
             SDK,
-            "set describe_all_fields: true and select the fields that you want, or move the maps to a mapper such as meltano-map-transformer"),
+            "use connection_string and select the fields that you want, or move the maps to a mapper such as meltano-map-transformer"),
         new Key("flattening_enabled", SDK, "set it in the target"),
         new Key("batch_config", SDK, "let the target read RECORD messages"),
         new Key("mongo", Z3Z1MA, CONNECT),
@@ -66,13 +68,9 @@ public final class OtherTaps {
         new Key(
             "strategy",
             Z3Z1MA,
-            "set describe_all_fields: true",
+            INFER,
             it -> is(it, "infer") && !isSet(config.path("describe_all_fields"))),
-        new Key(
-            "infer_schema",
-            Z3Z1MA,
-            "set describe_all_fields: true",
-            any -> !isSet(config.path("describe_all_fields"))),
+        new Key("infer_schema", Z3Z1MA, INFER, any -> !isSet(config.path("describe_all_fields"))),
         new Key(
             "start_date",
             MELTANO_LABS,

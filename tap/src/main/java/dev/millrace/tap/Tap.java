@@ -36,6 +36,7 @@ public final class Tap {
   private static final long LOOK_FOR_MISSING_NANOS = 2_000_000_000L;
 
   private final TapContext context;
+  private final Describing describing;
   private final List<TapStream> streams;
   private final CountDownLatch stop = new CountDownLatch(1);
   private volatile Thread runner = Thread.currentThread();
@@ -62,13 +63,15 @@ public final class Tap {
       SourceFactory sources,
       TapState state,
       List<TapStream> streams,
+      Describing describing,
       OutputStream out,
       SessionPolicy sessionPolicy,
       InstantSource clock) {
     this.context =
         new TapContext(
             state, new MessageWriter(out), tables, pages, sources, sessionPolicy, clock, stop);
-    this.streams = state.named(streams);
+    this.describing = describing;
+    this.streams = state.named(SchemaChoice.of(describing, state, streams));
     undelivered.addAll(this.streams);
   }
 
@@ -235,6 +238,9 @@ public final class Tap {
       SingerColumns columns = context.state().columns(stream);
       if (!isKnown) {
         TypeScan.into(columns, context, stream);
+        if (describing == Describing.NEW_STREAMS) {
+          columns.useMostFrequentTypes();
+        }
       }
       context.messages().describe(stream, columns);
     } else if (DeclaredSchema.exists(stream)) {

@@ -121,6 +121,12 @@ public final class TapCatalog {
           "\"" + name + "\", which another selected stream already has",
           "a unique name (include_schemas_in_destination_stream_name: true adds the database name)");
     }
+    boolean isListed = FieldSelection.booleanOr(metadata.path(Discovery.FIELDS_LISTED), false);
+    boolean isDescribed =
+        config.describing() == Describing.ALWAYS
+            || (config.describing() == Describing.NEW_STREAMS && isListed);
+    JsonNode schema =
+        isListed ? Discovery.withoutListedFields(stream.path("schema")) : stream.path("schema");
     if (problems.size() == before) {
       selected.add(
           new TapStream(
@@ -130,10 +136,7 @@ public final class TapCatalog {
               method.orElseThrow(),
               key,
               selection.subset(),
-              selection.fields(
-                  config.everyField(),
-                  declared(stream.path("schema").path("properties")),
-                  stream.path("schema"))));
+              selection.fields(isDescribed, declared(schema.path("properties")), schema)));
     }
   }
 

@@ -49,12 +49,12 @@ public final class TapCodes implements CodeSection {
         new Code(
             "MR-TAP-VALUES",
             Reaction.CONTINUES,
-            "The target gets some values of a field changed, as text, or not at all, because they do not fit the schema.",
+            "The target gets some values of a field changed, as text, in a further column, or not at all, because they do not fit the schema.",
             "Correct the documents, or declare the field as a string in the catalog."),
         new Code(
             "MR-TAP-FIELDS",
             Reaction.CONTINUES,
-            "The catalog's selection leaves out fields that you may expect, the schema has no room to describe all fields, it gets a field that the rows of earlier runs lack, or an undeclared field has values of several types.",
+            "The catalog's selection leaves out fields that you may expect, the schema lacks the key or has no room for all fields, it gets a field that the rows of earlier runs lack, or an undeclared field has values of several types.",
             "If you need the fields that the message names, select or declare them, and run a full refresh."),
         new Code(
             "MR-TAP-KEY",

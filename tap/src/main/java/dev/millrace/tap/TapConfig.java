@@ -9,7 +9,7 @@ import java.util.Optional;
  *
  * @param login the database that the user authenticates against
  * @param databaseInNames whether streams are named {@code database_collection} at the target
- * @param everyField whether schemas describe all fields, also those with plain JSON types
+ * @param describing which streams get a schema with all their fields
  * @param secondaries the reads that go to secondaries
  * @param directUri connects only to the one host in the config; empty unless {@code uri} looks for
  *     the other members
@@ -20,7 +20,7 @@ public record TapConfig(
     Secret uri,
     Optional<String> login,
     boolean databaseInNames,
-    boolean everyField,
+    Describing describing,
     Secondaries secondaries,
     Optional<Secret> directUri,
     boolean namesDifferInTapMongodb) {
@@ -28,9 +28,9 @@ public record TapConfig(
       Secret uri,
       Optional<String> login,
       boolean databaseInNames,
-      boolean everyField,
+      Describing describing,
       Secondaries secondaries) {
-    this(uri, login, databaseInNames, everyField, secondaries, Optional.empty(), false);
+    this(uri, login, databaseInNames, describing, secondaries, Optional.empty(), false);
   }
 
   TapConfig connectingTo(Secret other) {
@@ -38,7 +38,7 @@ public record TapConfig(
         other,
         login,
         databaseInNames,
-        everyField,
+        describing,
         secondaries,
         Optional.empty(),
         namesDifferInTapMongodb);

@@ -31,6 +31,8 @@ public final class TapConfigReader {
 
   static final String DATABASE_IN_NAMES = "include_schemas_in_destination_stream_name";
 
+  private static final String DESCRIBE = "describe_all_fields";
+
   private static final Set<String> KNOWN =
       Set.of(
           "connection_string",
@@ -46,7 +48,7 @@ public final class TapConfigReader {
           "ssl",
           "verify_mode",
           DATABASE_IN_NAMES,
-          "describe_all_fields",
+          DESCRIBE,
           "secondary_reads",
           "secondary_tags");
 
@@ -88,7 +90,7 @@ public final class TapConfigReader {
     // tap-mongodb obeys only the text "true", and neither the boolean nor "True".
     boolean namesDiffer =
         inNames && !"true".equals(settings.path(DATABASE_IN_NAMES).stringValue(""));
-    boolean everyField = booleanOr("describe_all_fields", false);
+
     for (String key : URIS) {
       Optional<String> uri = text(key);
       if (uri.isPresent()) {
@@ -97,7 +99,7 @@ public final class TapConfigReader {
             secret,
             text("database"),
             inNames,
-            everyField,
+            describingOr(Describing.NEW_STREAMS),
             secondaries(secret),
             Optional.empty(),
             namesDiffer);
@@ -106,7 +108,20 @@ public final class TapConfigReader {
     Secret secret = new Secret(ofParts());
     Optional<String> login = text("auth_database").or(() -> text("database"));
     return new TapConfig(
-        secret, login, inNames, everyField, secondaries(secret), direct(secret), namesDiffer);
+        secret,
+        login,
+        inNames,
+        describingOr(Describing.AS_TAP_MONGODB),
+        secondaries(secret),
+        direct(secret),
+        namesDiffer);
+  }
+
+  private Describing describingOr(Describing usual) {
+    if (text(DESCRIBE).isEmpty()) {
+      return usual;
+    }
+    return booleanOr(DESCRIBE, false) ? Describing.ALWAYS : Describing.NEVER;
   }
 
   private static Optional<Secret> direct(Secret uri) {

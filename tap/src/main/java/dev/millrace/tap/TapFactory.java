@@ -91,7 +91,15 @@ public final class TapFactory {
         new MongoSourceOpener(options(config, new Scope(null, List.of(), Set.of()), Subset.ALL))
             .paging();
     return new Tap(
-        tables, pages, sources, state, streams, out, sessionPolicy, InstantSource.system());
+        tables,
+        pages,
+        sources,
+        state,
+        streams,
+        config.describing(),
+        out,
+        sessionPolicy,
+        InstantSource.system());
   }
 
   /**

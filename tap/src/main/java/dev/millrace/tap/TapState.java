@@ -50,10 +50,11 @@ public final class TapState {
 
   private static final String STREAM_NAME = "stream_name";
 
-  /** This key and the next two are used only with {@code describe_all_fields}. */
+  /** This key and the next three are used only for streams with described fields. */
   private static final String TYPES = "column_types";
 
   private static final String NAMES = "column_names";
+  private static final String FURTHER = "further_columns";
   private static final String OUTDATED = "columns_changed";
 
   /** This key is used only with a {@link DeclaredSchema}. */
@@ -68,7 +69,7 @@ public final class TapState {
                   List.of(TIME, INCREMENT, SCOPE, DEPLOYMENT, STREAM_NAME, OUTDATED))
               .flatMap(List::stream)
               .toList(),
-          List.of(TOKEN, TYPES, NAMES, FOUND));
+          List.of(TOKEN, TYPES, NAMES, FURTHER, FOUND));
 
   /** Keys under which orchestrators and targets nest the state. */
   private static final List<String> WRAPPERS = List.of("singer_state", "value", "state");
@@ -241,7 +242,7 @@ public final class TapState {
       why = Optional.of("its replication key changed from " + keyBefore + " to " + key);
     }
     if (why.isPresent()) {
-      bookmark.retain(STREAM_NAME, TYPES, NAMES, FOUND);
+      bookmark.retain(STREAM_NAME, TYPES, NAMES, FURTHER, FOUND);
     }
     String nameBefore = bookmark.path(STREAM_NAME).asString(stream.name());
     if (!nameBefore.equals(stream.name())) {
@@ -258,7 +259,7 @@ public final class TapState {
           .log(TapState.class);
       why = Optional.of("its name has changed");
       // The user may have renamed the table too, so its version and its columns still count.
-      bookmark.retain(VERSION, TYPES, NAMES, FOUND);
+      bookmark.retain(VERSION, TYPES, NAMES, FURTHER, FOUND);
     }
     bookmark.put(METHOD, method).put(STREAM_NAME, stream.name());
     if (stream.method() == TapStream.Method.INCREMENTAL) {
@@ -416,6 +417,10 @@ public final class TapState {
   List<TapStream> named(List<TapStream> streams) {
     DistinctNames names = new DistinctNames();
     streams.stream().flatMap(stream -> knownName(stream).stream()).forEach(names::keep);
+    streams.stream()
+        .filter(it -> !it.fields().described())
+        .map(TapStream::name)
+        .forEach(names::keep);
     return streams.stream()
         .map(stream ->
             stream.fields().described()
@@ -442,7 +447,12 @@ public final class TapState {
 
   /** Whether the types of its fields are known; see {@link #columns(TapStream, SingerColumns)}. */
   boolean hasColumns(TapStream stream) {
-    return of(stream).path(TYPES).isObject();
+    return bookmarks.path(stream.id()).path(TYPES).isObject();
+  }
+
+  /** Whether an earlier run has emitted the stream. A user's own bookmark has no version. */
+  boolean wasEmitted(TapStream stream) {
+    return bookmarks.path(stream.id()).has(VERSION);
   }
 
   /** The columns that earlier runs described, with the types that the catalog declares. */
@@ -465,6 +475,9 @@ public final class TapState {
                 type.orDeclared(declared.get(name)));
           }
         });
+    bookmark
+        .path(FURTHER)
+        .forEachEntry((field, name) -> columns.restoreFurther(field, name.asString()));
     declared.forEach((name, type) -> {
       if (stream.delivers(name)) {
         columns.declare(name, type);
@@ -484,10 +497,15 @@ public final class TapState {
         names.put(column.field(), column.name());
       }
     }
-    if (names.isEmpty()) {
-      bookmark.remove(NAMES);
+    setUnlessEmpty(bookmark, NAMES, names);
+    setUnlessEmpty(bookmark, FURTHER, JsonMapper.shared().valueToTree(columns.furtherNames()));
+  }
+
+  private static void setUnlessEmpty(ObjectNode bookmark, String key, JsonNode value) {
+    if (value.isEmpty()) {
+      bookmark.remove(key);
     } else {
-      bookmark.set(NAMES, names);
+      bookmark.set(key, value);
     }
   }
 

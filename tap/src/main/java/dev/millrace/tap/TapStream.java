@@ -65,6 +65,12 @@ public record TapStream(
     return new TapStream(id, namespace, name, other, replicationKey, subset, fields);
   }
 
+  TapStream undescribed() {
+    Fields partial =
+        new Fields(false, fields.declared(), fields.omitted(), fields.only(), fields.schema());
+    return new TapStream(id, namespace, name, method, replicationKey, subset, partial);
+  }
+
   /**
    * Whether the projection has more than paths with 1 or 0, so that only {@code find} can apply it.
    */

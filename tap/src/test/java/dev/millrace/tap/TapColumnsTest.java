@@ -57,26 +57,68 @@ class TapColumnsTest extends TapFixture {
     collection("a").updateOne(new BsonDocument("_id", new BsonInt32(1)), Updates.unset("gone"));
     Told second = run(first.state(), stream(LOG_BASED));
     assertThat(second.records("a")).hasToString("[{\"_id\":1,\"b\":1}]");
-    assertThat(type(second, "a", "gone")).isEqualTo("integer");
+    assertThat(type(second, "a", "gone")).isEqualTo("number");
   }
 
   /** Some targets lose what a column held when its type changes. */
   @ParameterizedTest
   @EnumSource(TapStream.Method.class)
-  void aColumnThatBecomesTextIsFilledAgain(TapStream.Method method) {
+  void aColumnThatBecomesDecimalIsFilledAgain(TapStream.Method method) {
     insert("a", "{_id: 1, n: 1}", "{_id: 2, n: 2}");
     TapStream a = stream(method);
     Told first = run(null, a);
-    insert("a", "{_id: 3, n: 'x'}");
+    insert("a", "{_id: 3, n: {$numberDouble: 'NaN'}}");
     Told second = run(first.state(), a);
     assertThat(type(second, "a", "n")).isEqualTo("string");
     List<JsonNode> records = second.records("a");
     assertThat(records.subList(records.size() - 3, records.size()))
-        .hasToString("[{\"_id\":1,\"n\":\"1\"}, {\"_id\":2,\"n\":\"2\"}, {\"_id\":3,\"n\":\"x\"}]");
+        .hasToString(
+            "[{\"_id\":1,\"n\":\"1\"}, {\"_id\":2,\"n\":\"2\"}, {\"_id\":3,\"n\":\"NaN\"}]");
     assertThat(second.bookmark(a).hasNonNull("columns_changed")).isFalse();
     Told third = run(second.state(), a);
     assertThat(type(third, "a", "n")).isEqualTo("string");
     assertThat(third.records("a")).hasSize(method == FULL_TABLE ? 3 : method == LOG_BASED ? 0 : 1);
+  }
+
+  @ParameterizedTest
+  @EnumSource(TapStream.Method.class)
+  void anOddValueGetsAFurtherColumnThatLaterRunsKeep(TapStream.Method method) {
+    insert("a", "{_id: 1, n: 1}", "{_id: 2, n: 2}");
+    TapStream a = stream(method);
+    Told first = run(null, a);
+    insert("a", "{_id: 3, n: 'x'}");
+
+    Told second = run(first.state(), a);
+
+    assertThat(second.records("a")).hasSize(method == FULL_TABLE ? 3 : method == LOG_BASED ? 1 : 2);
+    assertThat(second.records("a").getLast()).hasToString("{\"_id\":3,\"n_string\":\"x\"}");
+    insert("a", "{_id: 4, n: 4, n_string: true}");
+    Told third = run(second.state(), a);
+    assertThat(third.records("a").getLast()).hasToString("{\"_id\":4,\"n\":4,\"n_string_2\":true}");
+    for (Told told : List.of(second, third)) {
+      assertThat(type(told, "a", "n")).isEqualTo("number");
+      assertThat(type(told, "a", "n_string")).isEqualTo("string");
+    }
+  }
+
+  /** Some targets have a column for each of the two types, and would leave one of them behind. */
+  @Test
+  void wholeNumbersOfRelease13KeepTheirSchema() {
+    insert("a", "{_id: 1, old: 1, added: 1}");
+    TapStream a = stream(FULL_TABLE);
+    JsonNode state =
+        MAPPER.readTree(
+            """
+            {"bookmarks": {"%s": {"version": 1, "stream_name": "a", "column_types": {"_id": "integer", "old": "whole"},
+              "valid_keys": {"column_types": ["_id", "old"], "column_names": null}}}}
+            """
+                .formatted(a.id()));
+
+    JsonNode fields =
+        run(run(state, a).state(), a).of("SCHEMA", "a").getLast().at("/schema/properties");
+
+    assertThat(fields.at("/old/type")).hasToString("[\"null\",\"integer\",\"number\"]");
+    assertThat(fields.at("/added/type")).hasToString("[\"null\",\"number\"]");
   }
 
   /** Killed in between, the next run does it. */

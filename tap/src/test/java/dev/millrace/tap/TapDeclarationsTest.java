@@ -43,7 +43,12 @@ class TapDeclarationsTest extends TapFixture {
                     'replication-method': 'LOG_BASED', 'tap-mongodb.projection': %s}}]}]}
                 """
                     .formatted(collection, schema, database, projection)),
-            new TapConfig(config().uri(), Optional.empty(), false, describesAll, Secondaries.NONE));
+            new TapConfig(
+                config().uri(),
+                Optional.empty(),
+                false,
+                describesAll ? Describing.ALWAYS : Describing.NEVER,
+                Secondaries.NONE));
     assertThat(catalog.problems()).isEmpty();
     return catalog.selected().getFirst();
   }

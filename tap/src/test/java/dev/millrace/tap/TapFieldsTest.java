@@ -54,7 +54,8 @@ class TapFieldsTest extends TapFixture {
   }
 
   private TapConfig described() {
-    return new TapConfig(config().uri(), Optional.empty(), false, true, Secondaries.NONE);
+    return new TapConfig(
+        config().uri(), Optional.empty(), false, Describing.ALWAYS, Secondaries.NONE);
   }
 
   /** Discovers only this test's database, because the server has those of other tests too. */

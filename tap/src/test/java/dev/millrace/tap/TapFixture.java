@@ -86,7 +86,7 @@ abstract class TapFixture {
 
   final TapConfig config() {
     return new TapConfig(
-        new Secret(mongo().uri()), Optional.empty(), false, false, Secondaries.NONE);
+        new Secret(mongo().uri()), Optional.empty(), false, Describing.NEVER, Secondaries.NONE);
   }
 
   /** One run from a state, as a target reads it. */

@@ -51,7 +51,7 @@ class TapInputTest {
             "mongodb://me%40here:p%3A%2F%3F%23%5B%5D%40%20%25@db1:27018/?authSource=admin&replicaSet=rs0&tls=true&tlsInsecure=true");
     assertThat(config.login()).contains("admin");
     assertThat(config.databaseInNames()).isTrue();
-    assertThat(config.everyField()).isFalse();
+    assertThat(config.describing()).isEqualTo(Describing.AS_TAP_MONGODB);
     assertThat(config.toString()).doesNotContain("p%3A");
     assertThat(config("{\"host\": \"h\", \"port\": \"1\", \"user\": \"\"}").uri().reveal())
         .isEqualTo("mongodb://h:1/");

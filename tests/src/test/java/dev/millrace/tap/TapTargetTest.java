@@ -21,6 +21,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -48,7 +49,11 @@ class TapTargetTest {
   void documents() {
     singer =
         new SingerFolder(
-            folder, Written.MAPPER.createObjectNode().put("connection_string", Lab.mongo().uri()));
+            folder,
+            Written.MAPPER
+                .createObjectNode()
+                .put("connection_string", Lab.mongo().uri())
+                .put("describe_all_fields", false));
   }
 
   @Test
@@ -141,6 +146,37 @@ class TapTargetTest {
     abstract PythonProgram program();
 
     abstract ObjectNode config();
+  }
+
+  @ParameterizedTest
+  @EnumSource(Columns.class)
+  void oddValuesStopNoLoadWithOnlyAConnectionString(Columns target) throws SQLException {
+    Path command = Programs.command(target.program());
+    SingerFolder plain =
+        new SingerFolder(
+            folder, Written.MAPPER.createObjectNode().put("connection_string", Lab.mongo().uri()));
+    MongoCollection<BsonDocument> people = collection("people");
+    String usual =
+        "{\"_id\": %d, \"tags\": [\"news\"], \"age\": 36, \"living\": true, \"name\": \"Ada\"}";
+    people.insertMany(
+        List.of(BsonDocument.parse(usual.formatted(2)), BsonDocument.parse(usual.formatted(3))));
+    JsonNode catalog = plain.catalog(database, TapStream.Method.LOG_BASED);
+    JsonNode state = load(command, target.config(), plain.ours(catalog, null));
+    people.insertOne(BsonDocument.parse("{_id: 1, tags: 'sport', age: 'old', living: 1, name: 7}"));
+
+    // The second of these is a full refresh.
+    for (JsonNode from : Arrays.asList(state, null)) {
+      load(command, target.config(), plain.ours(catalog, from));
+
+      assertThat(rowsOfPeople())
+          .containsExactlyInAnyOrder(
+              row(usual.formatted(2)),
+              row(usual.formatted(3)),
+              row(
+                  """
+                  {"_id": 1, "tags_string": "sport", "age_string": "old", "living_string": "1", "name": "7"}
+                  """));
+    }
   }
 
   @ParameterizedTest

@@ -3,10 +3,13 @@ package dev.millrace.tap.singer;
 import dev.millrace.json.BsonBytes;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.Numbers;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -15,13 +18,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The columns that a Singer target creates for a stream: a name and one type for each field. A
- * field with values of several types becomes text.
+ * The columns that a Singer target creates for a stream: a name and one type for each field.
+ * Targets fail if a column changes to text, so a value that does not fit a column that the target
+ * knows goes into a further column of text. Only the key cannot have one.
  *
- * <p>Numbers are the exception. Targets made with Meltano's SDK 0.54 keep an integer column if the
- * schema changes to {@code number}, and PostgreSQL then rounds fractions without an error. A run
- * without a state cannot know the target's columns, so whole numbers get a column that also has
- * room for fractions. An integer column only changes to text, which a target applies or rejects.
+ * <p>Targets made with Meltano's SDK 0.54 keep an integer column if the schema changes to {@code
+ * number}, and PostgreSQL then rounds fractions without an error. A run without a state cannot know
+ * the target's columns, so whole numbers get a column that also has room for fractions.
  *
  * <p>Not thread-safe.
  */
@@ -29,14 +32,27 @@ public final class SingerColumns {
   /** The limit of columns. PostgreSQL allows 1,600, and targets add some of their own. */
   static final int MAX_COLUMNS = 1_500;
 
+  /**
+   * Further columns have room of their own, so that one fits beside {@link #MAX_COLUMNS} others.
+   */
+  private static final int MAX_WITH_FURTHER = 1_580;
+
+  private static final String FURTHER_SUFFIX = "_string";
+
+  /** PostgreSQL's names have 63 bytes. This leaves room for the suffix and a number. */
+  private static final int MAX_BYTES_BEFORE_SUFFIX = 53;
+
   private static final String KEY = "_id";
   private static final int MAX_LINEAR_SEARCH = 16;
   private static final long EXACT_IN_DOUBLE = 1L << 53;
 
   private final List<Column> columns = new ArrayList<>();
   private final Map<String, Column> byField = new HashMap<>();
+  private final Map<String, Column> further = new LinkedHashMap<>();
+  private final Map<String, TypeCounts> counts = new LinkedHashMap<>();
   private final DistinctNames names = new DistinctNames();
   private final Set<String> retyped = new LinkedHashSet<>();
+  private final Map<String, String> newFurtherNames = new LinkedHashMap<>();
   private boolean hasLegacyColumns;
   private boolean grew;
   private int searchStart;
@@ -55,7 +71,10 @@ public final class SingerColumns {
   /** The type of a column. */
   public enum Type {
     BOOLEAN("boolean", "{\"type\": [\"null\", \"boolean\"]}"),
-    /** Only whole numbers so far, in a column that can also hold fractions. */
+    /**
+     * Only whole numbers so far. A new column is sent as {@link #NUMBER}, because some targets
+     * create a column for each type. This schema is for the columns of Millrace 1.3 and earlier.
+     */
     WHOLE("whole", "{\"type\": [\"null\", \"integer\", \"number\"]}"),
     /** For keys, declared columns, and integers that a double cannot hold. */
     INTEGER("integer", "{\"type\": [\"null\", \"integer\"]}"),
@@ -96,15 +115,20 @@ public final class SingerColumns {
 
     /** Returns the declared type if it can hold values of this type, and otherwise this type. */
     public Type orDeclared(@Nullable Type declared) {
-      return declared != null && declared.holds(this) ? declared : this;
+      return declared != null && declared.holdsIfDeclared(this) ? declared : this;
     }
 
-    private boolean holds(Type value) {
+    /** A user who declares a number accepts that the target may round large integers. */
+    private boolean holdsIfDeclared(Type value) {
+      return holds(value) || (this == NUMBER && value == INTEGER);
+    }
+
+    boolean holds(Type value) {
       return this == value
           || this == TEXT
           || (this == INTEGER && value == WHOLE)
-          || (this == NUMBER && INTEGER.holds(value))
-          || (this == DECIMAL && NUMBER.holds(value))
+          || (this == NUMBER && value == WHOLE)
+          || (this == DECIMAL && (NUMBER.holds(value) || value == INTEGER))
           || (this == ITEMS && value == ARRAY);
     }
 
@@ -122,6 +146,7 @@ public final class SingerColumns {
     private final byte[] quotedName;
     private Type type;
     private boolean isSent;
+    private boolean isDeclared;
 
     private Column(String field, String name, Type type) {
       this.field = field;
@@ -164,11 +189,38 @@ public final class SingerColumns {
     add(new Column(field, name, type)).isSent = true;
   }
 
-  /** Adds a column that the target does not have yet. Later values may widen its type. */
-  public void declare(String field, Type type) {
-    if (!byField.containsKey(field)) {
-      add(new Column(field, names.of(field), field.equals(KEY) ? initialType(field, type) : type));
+  /** Adds the further column that an earlier run has sent for a {@link #restore restored} field. */
+  public void restoreFurther(String field, String name) {
+    if (byField.containsKey(field)) {
+      names.keep(name);
+      further.put(field, new Column(field, name, Type.TEXT));
     }
+  }
+
+  /** Returns the name of each further column, by its field. */
+  public Map<String, String> furtherNames() {
+    Map<String, String> byItsField = new LinkedHashMap<>();
+    further.forEach((field, column) -> byItsField.put(field, column.name));
+    return byItsField;
+  }
+
+  /** Returns those {@link #furtherNames} that were created since the last call. */
+  public Map<String, String> takeNewFurtherNames() {
+    Map<String, String> taken = new LinkedHashMap<>(newFurtherNames);
+    newFurtherNames.clear();
+    return taken;
+  }
+
+  /** Adds a column unless the target has it already. Later values may widen its type. */
+  public void declare(String field, Type type) {
+    Column column = byField.get(field);
+    if (column == null) {
+      column =
+          add(
+              new Column(
+                  field, names.of(field), field.equals(KEY) ? initialType(field, type) : type));
+    }
+    column.isDeclared = column.type == type;
   }
 
   /** Adds or widens columns so that they can hold the fields of this document. */
@@ -179,8 +231,29 @@ public final class SingerColumns {
       byte type = bson[at];
       int name = at + 1;
       int value = BsonBytes.cstringEnd(bson, name, last) + 1;
-      of(type, bson, name, value, last);
+      Column column = of(type, bson, name, value, last);
+      Type needed = type(type, bson, value, last);
+      if (column != null && needed != null && !column.isKey()) {
+        counts.computeIfAbsent(column.field, any -> new TypeCounts()).add(needed);
+      }
       at = BsonBytes.skipValue(type, bson, value, last);
+    }
+  }
+
+  /**
+   * Gives each {@link #note noted} field the type of most of its values, instead of text for
+   * several types. A full refresh then chooses the columns that the target had before an odd value
+   * arrived. Call this before the first schema is written.
+   */
+  public void useMostFrequentTypes() {
+    for (Column column : columns) {
+      TypeCounts found = counts.get(column.field);
+      if (found != null) {
+        Type frequent = found.mostFrequent();
+        if (found.allFit(frequent) || furtherColumn(column) != null) {
+          column.type = frequent;
+        }
+      }
     }
   }
 
@@ -193,7 +266,7 @@ public final class SingerColumns {
   }
 
   /**
-   * Returns the column of a field, after creating or widening it for this value.
+   * Returns the column for a field's value, after creating or widening it.
    *
    * @return null if the field has no column: its values were all null so far, or the limit of
    *     columns is reached
@@ -208,21 +281,14 @@ public final class SingerColumns {
         return needed != null || field.equals(KEY) ? create(field, orText(needed)) : null;
       }
     }
-    if (needed != null || column.isKey()) {
-      widen(column, orText(needed));
-    }
-    return column;
+    return needed != null || column.isKey() ? fit(column, orText(needed)) : column;
   }
 
   /** Returns the column of the {@code _id}, after creating or widening it for this value. */
   @Nullable Column ofKey(byte type, byte[] bson, int value) {
     Type needed = orText(type(type, bson, value, bson.length));
     Column column = byField.get(KEY);
-    if (column == null) {
-      return create(KEY, needed);
-    }
-    widen(column, needed);
-    return column;
+    return column == null ? create(KEY, needed) : fit(column, needed);
   }
 
   /**
@@ -279,15 +345,44 @@ public final class SingerColumns {
     return hasLegacyColumns && needed == Type.ARRAY ? Type.ITEMS : needed;
   }
 
-  private void widen(Column column, Type needed) {
-    if (column.type.holds(needed)) {
-      return;
+  /** Returns the column itself, widened if necessary, or its further column. */
+  private Column fit(Column column, Type needed) {
+    if (column.isDeclared ? column.type.holdsIfDeclared(needed) : column.type.holds(needed)) {
+      return column;
     }
-    column.type = column.isKey() ? Type.TEXT : commonType(column, needed);
+    Type common = column.isKey() ? Type.TEXT : commonType(column, needed);
+    Column other = common == Type.TEXT && column.isSent ? furtherColumn(column) : null;
+    if (other != null) {
+      return other;
+    }
+    column.type = common;
+    column.isDeclared = false;
     grew = true;
-    if (column.isSent && column.type.isWrittenAsText()) {
+    if (column.isSent && common.isWrittenAsText()) {
       retyped.add(column.field);
     }
+    return column;
+  }
+
+  /** Returns null for the key, and if the table has no room for another column. */
+  private @Nullable Column furtherColumn(Column column) {
+    Column other = further.get(column.field);
+    if (other == null && !column.isKey() && columns.size() + further.size() < MAX_WITH_FURTHER) {
+      other =
+          new Column(column.field, names.of(shortened(column.name) + FURTHER_SUFFIX), Type.TEXT);
+      further.put(column.field, other);
+      newFurtherNames.put(column.field, other.name);
+      grew = true;
+    }
+    return other;
+  }
+
+  private static String shortened(String name) {
+    CharBuffer rest = CharBuffer.wrap(name);
+    StandardCharsets.UTF_8
+        .newEncoder()
+        .encode(rest, ByteBuffer.allocate(MAX_BYTES_BEFORE_SUFFIX), true);
+    return name.substring(0, rest.position());
   }
 
   /** Returns a type that can hold both the column's earlier values and those of the needed type. */
@@ -297,8 +392,9 @@ public final class SingerColumns {
         || !Type.DECIMAL.holds(needed)) {
       return Type.TEXT;
     }
-    // The target's column may be a double, which would round the large integer.
-    return needed == Type.INTEGER && column.isSent ? Type.DECIMAL : needed;
+    // A column of numbers may be a double in the target, which would round the large integer.
+    boolean isNumber = column.isSent || column.type == Type.NUMBER;
+    return needed == Type.INTEGER && isNumber ? Type.DECIMAL : needed;
   }
 
   /** Returns the column type that a value needs; null if the value fits any column. */
@@ -333,7 +429,7 @@ public final class SingerColumns {
   }
 
   boolean isFull() {
-    return columns.size() >= MAX_COLUMNS;
+    return columns.size() >= MAX_COLUMNS || columns.size() + further.size() >= MAX_WITH_FURTHER;
   }
 
   boolean grew() {
@@ -365,8 +461,15 @@ public final class SingerColumns {
         out.comma();
       }
       Column column = columns.get(i);
+      if (!column.isSent && column.type == Type.WHOLE) {
+        column.type = Type.NUMBER;
+      }
       column.isSent = true;
       out.raw(column.quotedName).ascii(column.type.schema);
+    }
+    for (Column other : further.values()) {
+      out.comma();
+      out.raw(other.quotedName).ascii(other.type.schema);
     }
     out.ascii("}}");
     hasLegacyColumns = false;

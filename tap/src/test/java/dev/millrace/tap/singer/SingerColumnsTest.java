@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.model.RawValue;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonMinKey;
@@ -59,8 +62,8 @@ class SingerColumnsTest {
             "{\"type\": \"object\", \"properties\": {"
                 + "\"_id\": {\"type\": [\"null\", \"string\"]}, "
                 + "\"text\": {\"type\": [\"null\", \"string\"]}, "
-                + "\"whole\": {\"type\": [\"null\", \"integer\", \"number\"]}, "
-                + "\"long\": {\"type\": [\"null\", \"integer\", \"number\"]}, "
+                + "\"whole\": {\"type\": [\"null\", \"number\"]}, "
+                + "\"long\": {\"type\": [\"null\", \"number\"]}, "
                 + "\"part\": {\"type\": [\"null\", \"number\"]}, "
                 + "\"dec\": {\"type\": [\"null\", \"number\"]}, "
                 + "\"flag\": {\"type\": [\"null\", \"boolean\"]}, "
@@ -85,6 +88,7 @@ class SingerColumnsTest {
         "1 | 9007199254740993 | INTEGER | 1 | 9007199254740993",
         "-9007199254740993 | 1 | INTEGER | -9007199254740993 | 1",
         "9007199254740993 | 1.5 | TEXT | \"9007199254740993\" | \"1.5\"",
+        "1.5 | 9007199254740993 | DECIMAL | \"1.5\" | \"9007199254740993\"",
         "{$numberDecimal: '19.99'} | 1.5 | NUMBER | 19.99 | 1.5",
         "{$numberDecimal: '1.00000000000000000'} | 1 | NUMBER | 1.00000000000000000 | 1",
         "1 | {$numberDecimal: '12345678901234567.89'} | DECIMAL | \"1\" | \"12345678901234567.89\"",
@@ -118,21 +122,86 @@ class SingerColumnsTest {
     assertThat(columns.retyped()).containsExactly("m");
   }
 
+  @Test
+  void aLargeIntegerStaysExactAmongFractionsUnlessTheUserDeclaresANumber() {
+    columns.restore("found", "found", SingerColumns.Type.NUMBER);
+    columns.restore("declared", "declared", SingerColumns.Type.NUMBER);
+    columns.declare("declared", SingerColumns.Type.NUMBER);
+
+    assertThat(record("{found: 9007199254740993, declared: 9007199254740993}"))
+        .isEqualTo("{\"found\": \"9007199254740993\", \"declared\": 9007199254740993}");
+  }
+
   /** Targets made with Meltano's SDK round what does not fit an integer column. */
   @Test
-  void aKnownColumnOnlyBecomesText() {
+  void aKnownColumnKeepsItsType() {
     columns.restore("n", "n", SingerColumns.Type.INTEGER);
     note("{n: 1, m: 1.5}");
     schema();
     assertThat(record("{n: 2, m: 3, new: 1}")).isEqualTo("{\"n\": 2, \"m\": 3, \"new\": 1}");
-    assertThat(columns.retyped()).isEmpty();
     assertThat(columns.grew()).isTrue();
-    assertThat(record("{n: 2.5}")).isEqualTo("{\"n\": \"2.5\"}");
+
+    assertThat(record("{n: 2.5}")).isEqualTo("{\"n_string\": \"2.5\"}");
     assertThat(columns.grew()).isTrue();
-    assertThat(columns.retyped()).containsExactly("n");
-    assertThat(columns.retyped()).isEmpty();
-    assertThat(record("{n: 2}")).isEqualTo("{\"n\": \"2\"}");
+    assertThat(columns.takeNewFurtherNames()).isEqualTo(Map.of("n", "n_string"));
+
+    assertThat(record("{n: [true]}")).isEqualTo("{\"n_string\": \"[true]\"}");
+    assertThat(record("{n: 2}")).isEqualTo("{\"n\": 2}");
     assertThat(columns.grew()).isFalse();
+    assertThat(columns.takeNewFurtherNames()).isEmpty();
+    assertThat(columns.retyped()).isEmpty();
+    assertThat(schema())
+        .contains(
+            "\"n\": {\"type\": [\"null\", \"integer\"]}",
+            "\"n_string\": {\"type\": [\"null\", \"string\"]}");
+  }
+
+  @Test
+  void aFurtherColumnHasANameOfItsOwnThatPostgresAccepts() {
+    String longName = "ä".repeat(31);
+    note("{a: 1, a_string: 1, '%s': 1}".formatted(longName));
+    schema();
+
+    record("{a: 'x', '%s': 'x'}".formatted(longName));
+
+    assertThat(columns.furtherNames())
+        .isEqualTo(Map.of("a", "a_string_2", longName, "ä".repeat(26) + "_string"));
+  }
+
+  @Test
+  void aFullTableHasRoomForSomeFurtherColumns() {
+    IntStream.range(0, SingerColumns.MAX_COLUMNS).forEach(i -> note("{f" + i + ": 1}"));
+    schema();
+
+    IntStream.range(0, 100).forEach(i -> record("{f" + i + ": 'x'}"));
+
+    assertThat(columns.furtherNames()).hasSize(80);
+    assertThat(columns.retyped()).hasSize(20);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "\"x\"; [1]; [2] | ARRAY | true",
+        "1; \"x\"; \"y\" | TEXT | false",
+        "true; \"x\" | BOOLEAN | true",
+        "\"x\"; true | TEXT | false",
+        "\"x\"; null; null; 1; 1.5 | NUMBER | true",
+        "1; 2 | NUMBER | false",
+        "1; 9007199254740993 | INTEGER | false",
+        "{$numberDouble: 'NaN'}; 1; 9007199254740993 | INTEGER | true",
+        "1.5; 2.5; 9007199254740993 | DECIMAL | false",
+        "\"x\"; 1.5; {$numberDouble: 'NaN'} | DECIMAL | true",
+      })
+  void aFieldCanTakeTheTypeOfMostValues(
+      String values, SingerColumns.Type type, boolean hasFurtherColumn) {
+    Stream.of(values.split(";")).forEach(value -> note("{v: " + value + "}"));
+
+    columns.useMostFrequentTypes();
+
+    assertThat(type("v")).isEqualTo(type);
+    assertThat(columns.furtherNames().containsKey("v")).isEqualTo(hasFurtherColumn);
   }
 
   @Test
