@@ -93,8 +93,9 @@ class TapDefaultsTest extends TapFixture {
     return told.of("SCHEMA", stream).getLast().at("/schema/properties");
   }
 
+  /** Replaces the schema of a field, as Meltano does. */
   private static JsonNode declaring(JsonNode catalog, String path) {
-    catalog.withObject("/streams/0/schema/properties/" + path).put("type", "string");
+    catalog.withObject("/streams/0/schema/properties/" + path).removeAll().put("type", "string");
     return catalog;
   }
 

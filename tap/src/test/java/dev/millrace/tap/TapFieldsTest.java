@@ -114,7 +114,10 @@ class TapFieldsTest extends TapFixture {
     insert("a", "{_id: 1, n: 1, list: [{x: 1}, 2]}", "{_id: 2, m: 1}");
     JsonNode stream = discover();
     assertThat(stream.at("/schema/properties"))
-        .isEqualTo(json("{_id: {}, n: {}, list: {properties: {x: {}}}, m: {}}"));
+        .isEqualTo(
+            json(
+                "{_id: %1$s, n: %1$s, list: {properties: {x: %1$s}}, m: %1$s}"
+                    .formatted("{properties: {}}")));
     assertThat(
             stream
                 .path("metadata")

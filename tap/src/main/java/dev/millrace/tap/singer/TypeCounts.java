@@ -1,53 +1,56 @@
 package dev.millrace.tap.singer;
 
-import dev.millrace.tap.singer.SingerColumns.Type;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Predicate;
 
 /** How many values of one field need each type of column. */
 final class TypeCounts {
-  private final long[] counts = new long[Type.values().length];
+  /** In the order of each type's first value. */
+  private final Map<SingerColumns.Type, Long> counts = new LinkedHashMap<>();
 
-  /** The types in the order of their first values. */
-  private final List<Type> found = new ArrayList<>();
-
-  void add(Type type) {
-    if (counts[type.ordinal()]++ == 0) {
-      found.add(type);
-    }
+  void add(SingerColumns.Type type) {
+    counts.merge(type, 1L, Long::sum);
   }
 
-  boolean allFit(Type column) {
-    return found.stream().allMatch(column::holds);
+  boolean allFit(SingerColumns.Type column) {
+    return counts.keySet().stream().allMatch(column::holds);
   }
 
   /** All numbers count as one type. Of equally frequent types, the one found first wins. */
-  Type mostFrequent() {
-    Type best = found.getFirst();
-    for (Type type : found) {
-      best = countOfKind(type) > countOfKind(best) ? type : best;
-    }
+  SingerColumns.Type mostFrequent() {
+    SingerColumns.Type best =
+        counts.keySet().stream()
+            .reduce((one, next) -> countOfKind(next) > countOfKind(one) ? next : one)
+            .orElseThrow();
     return isNumber(best) ? numberType() : best;
   }
 
-  private long countOfKind(Type type) {
-    return isNumber(type) ? countHeldBy(Type.DECIMAL) : counts[type.ordinal()];
+  private long countOfKind(SingerColumns.Type type) {
+    return count(isNumber(type) ? TypeCounts::isNumber : type::equals);
   }
 
-  private Type numberType() {
-    if (!found.contains(Type.INTEGER)) {
-      return found.contains(Type.DECIMAL) ? Type.DECIMAL : Type.NUMBER;
+  private SingerColumns.Type numberType() {
+    if (!counts.containsKey(SingerColumns.Type.INTEGER)) {
+      return counts.containsKey(SingerColumns.Type.DECIMAL)
+          ? SingerColumns.Type.DECIMAL
+          : SingerColumns.Type.NUMBER;
     }
     // The target may have an integer column, in which it would round the fractions of a decimal
     // one.
-    return 2 * countHeldBy(Type.INTEGER) >= countHeldBy(Type.DECIMAL) ? Type.INTEGER : Type.DECIMAL;
+    boolean isMostlyWhole =
+        2 * count(SingerColumns.Type.INTEGER::holds) >= count(TypeCounts::isNumber);
+    return isMostlyWhole ? SingerColumns.Type.INTEGER : SingerColumns.Type.DECIMAL;
   }
 
-  private long countHeldBy(Type column) {
-    return found.stream().filter(column::holds).mapToLong(it -> counts[it.ordinal()]).sum();
+  private long count(Predicate<SingerColumns.Type> which) {
+    return counts.entrySet().stream()
+        .filter(it -> which.test(it.getKey()))
+        .mapToLong(Map.Entry::getValue)
+        .sum();
   }
 
-  private static boolean isNumber(Type type) {
-    return Type.DECIMAL.holds(type);
+  private static boolean isNumber(SingerColumns.Type type) {
+    return SingerColumns.Type.DECIMAL.holds(type);
   }
 }
