@@ -141,18 +141,26 @@ class CrateLimitsTest extends ColumnsFixture {
   }
 
   @ParameterizedTest
-  @CsvSource({"1%03d-01-01, 120", "%d, 150", "word%d, 900"})
-  void datesNumbersAndNamesGetColumnsInTheDefaultFormat(String format, int count) {
-    write(fenced(config()), "{_id: 1, sales: %s}".formatted(withKeys(format, count)));
+  @CsvSource({
+    "1%03d-01-01, 120, false",
+    "%d, 150, false",
+    "word%d, 900, false",
+    "1%03d-01-01, 120, true",
+    "%d, 150, true",
+    "word%d, 700, true"
+  })
+  void datesNumbersAndNamesGetColumns(String format, int count, boolean isNative) {
+    write(fenced(config(isNative)), "{_id: 1, sales: %s}".formatted(withKeys(format, count)));
 
     assertThat(types()).hasSize(count + 2);
     assertThat(select("data['sales']['%s'] > 10".formatted(format.formatted(7))))
         .containsExactly("true");
   }
 
-  @Test
-  void onlyTheObjectForWhoseKeysTheTableHasNoRoomBecomesAMap() {
-    Sink sink = fenced(config());
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void onlyTheObjectForWhoseKeysTheTableHasNoRoomBecomesAMap(boolean isNative) {
+    Sink sink = fenced(config(isNative));
     write(sink, "{_id: 0}");
     crate.run("ALTER TABLE %s SET (\"mapping.total_fields.limit\" = 60)".formatted(table(ORDERS)));
 
@@ -172,9 +180,10 @@ class CrateLimitsTest extends ColumnsFixture {
     assertThat(select("data_misfit")).containsOnly("null");
   }
 
-  @Test
-  void daysBeyondTheBudgetMakeAMapAlsoIfEachDocumentHasThemAll() {
-    write(fenced(config()), "{_id: 1, sales: %s}".formatted(withKeys("1%03d-01-01", 900)));
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void daysBeyondTheBudgetMakeAMapAlsoIfEachDocumentHasThemAll(boolean isNative) {
+    write(fenced(config(isNative)), "{_id: 1, sales: %s}".formatted(withKeys("1%03d-01-01", 900)));
 
     assertThat(types()).containsOnlyKeys("_id", "sales");
   }

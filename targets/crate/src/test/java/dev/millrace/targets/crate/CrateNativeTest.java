@@ -56,8 +56,10 @@ class CrateNativeTest extends ColumnsFixture {
                 "items.price",
                 typeOfDecimals(),
                 "items.sent",
-                "timestamp_array"));
-    assertThat(types().keySet()).noneMatch(it -> it.contains("$") || it.contains("2026"));
+                "timestamp_array",
+                "seen.2026-01-01",
+                "timestamp"));
+    assertThat(types().keySet()).noneMatch(it -> it.contains("$"));
     assertThat(select("[data['at']::BIGINT, data['millis']]")).containsOnly("[-5,1720739862000]");
     assertThat(select("data['total'] BETWEEN 9.9 AND 25")).containsOnly("true");
     assertThat(select("data['owner'] || ' ' || data['key']"))
@@ -105,10 +107,9 @@ class CrateNativeTest extends ColumnsFixture {
         .isEqualTo(
             Map.of(
                 "_id", "bigint", "at", "timestamp", "days", "timestamp_array", "cards", "object"));
-    assertThat(select("data_misfit IS NULL")).containsExactly("true", "false", "true");
+    assertThat(select("data_misfit")).containsOnly("null");
     assertThat(differingRows()).isEmpty();
-    assertThat(lacking).containsExactly("cards", "days");
-    upgrade(100, Map.of());
+    assertThat(lacking).isEmpty();
     assertThat(select("data['days']")).containsExactly("null", "[]", "[2]");
 
     writeTogether(
@@ -218,9 +219,7 @@ class CrateNativeTest extends ColumnsFixture {
         .containsAllEntriesOf(
             Map.of("days", "timestamp_array", "route", "double precision_array_array"));
     assertThat(differingRows()).isEmpty();
-    assertThat(lacking).contains("days", "route");
-
-    upgrade(100, Map.of());
+    assertThat(lacking).isEmpty();
     assertThat(select("data['days']")).containsExactly("[]", "[1]", "[]");
   }
 

@@ -100,6 +100,11 @@ public final class CrateRecords implements Records, RemovableRecords {
     state.check(own);
   }
 
+  /** Throws if a newer leader has taken over since {@link #takeOver}. */
+  public void requireOwnTerm() {
+    requireTerm(term);
+  }
+
   /** Reads the rows of a table, each with its collection and then these columns. */
   private Map<Namespace, JsonNode> read(
       String table, String columns, String where, Object... values) {

@@ -112,7 +112,12 @@ public final class CrateTable {
   /** Returns the form for writing. In a nearly full table, it gives maps no further columns. */
   public TableForm form(JsonMode mode) {
     if (form == null) {
-      form = new TableForm(ColumnBudget.withMapsClosed(this), mode, columns.isNative());
+      form =
+          new TableForm(
+              ColumnBudget.withMapsClosed(this),
+              mode,
+              columns.isNative(),
+              !columns.losesEmptyValues());
     }
     return form;
   }

@@ -92,7 +92,7 @@ public record TableColumns(
   private static Map<String, Column> tree(JsonNode rows, TableDefinition definition, int firstOwn) {
     Map<List<String>, String> policies = definition.objectPolicies();
     Map<List<String>, Column.Size> sizes = definition.sizes();
-    int nativeSince = positionOf(NATIVE, rows);
+
     Column table = Column.of("object", "strict");
     for (JsonNode row : rows.values()) {
       List<String> path = new ArrayList<>(List.of(row.get(0).asString()));
@@ -102,9 +102,6 @@ public record TableColumns(
               row.get(2).asString(),
               policies.getOrDefault(path, row.get(3).path("policy").asString("")));
       int position = row.path(4).asInt(0);
-      // CREATE TABLE accepts no untyped column. So a table that replaces a relay's gets those of
-      // the old one afterwards, when it is already native.
-      boolean isInherited = type.type() == Column.Type.UNDEFINED && position > nativeSince;
       table.put(
           Reply.JSON.valueToTree(path),
           new Column(
@@ -112,7 +109,7 @@ public record TableColumns(
               type.dimensions(),
               type.children(),
               sizes.getOrDefault(path, Column.Size.NONE),
-              position < firstOwn || isInherited));
+              position < firstOwn));
     }
     return table.children();
   }

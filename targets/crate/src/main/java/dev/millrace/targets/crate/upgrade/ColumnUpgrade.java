@@ -15,9 +15,11 @@ import dev.millrace.targets.crate.tables.TableDefinition;
 import dev.millrace.targets.crate.values.Column;
 import dev.millrace.targets.crate.values.DocumentFitter;
 import dev.millrace.targets.crate.values.FieldSurvey;
+import dev.millrace.targets.crate.values.Names;
 import dev.millrace.targets.crate.values.TableForm;
 import dev.millrace.targets.crate.values.Value;
 import dev.millrace.targets.crate.writing.BulkWriter;
+import dev.millrace.targets.crate.writing.ColumnChange;
 import dev.millrace.targets.crate.writing.SingleRowWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,8 +75,11 @@ final class ColumnUpgrade implements RowUpgrade {
 
   @Override
   public boolean plan(Set<List<String>> retypes, TableDefinition definition) {
-    ColumnChange.leftovers(List.of(), table.data())
-        .forEach(it -> cleanup.add("ALTER TABLE %s DROP COLUMN %s".formatted(table.quoted(), it)));
+    ColumnChange.temporaryIn(List.of(), table.data())
+        .forEach(it ->
+            cleanup.add(
+                "ALTER TABLE %s DROP COLUMN data%s"
+                    .formatted(table.quoted(), Names.subscripts(it))));
     if (documents(StoredDocuments.MISFITS).next().isEmpty()) {
       return !cleanup.isEmpty();
     }

@@ -20,6 +20,7 @@ import dev.millrace.targets.crate.tables.TableColumns;
 import dev.millrace.targets.crate.tables.TableDefinition;
 import dev.millrace.targets.crate.tables.UnfinishedUpgrades;
 import dev.millrace.targets.crate.values.ColumnForms;
+import dev.millrace.targets.crate.writing.ColumnChange;
 import dev.millrace.targets.crate.writing.CrateStorage;
 import dev.millrace.writer.catalog.TableEntries;
 import dev.millrace.writer.internal.StorageOwners;
@@ -108,6 +109,13 @@ public final class CrateTableUpgrade implements TableUpgrade {
         columnsOf(name).filter(it -> it.canStoreDocuments() && it.has(TableColumns.MISFIT));
     if (existing.isEmpty()) {
       return Optional.empty();
+    }
+    if (existing.get().isNative()
+        && !ColumnChange.temporaryIn(List.of(), existing.get().data()).isEmpty()) {
+      throw Failure.fatal(
+          "MR-CRATE-REFUSED",
+          "the pipeline stopped while it was changing a column of table %s. Start it, so that it completes that; then stop it and run the command again"
+              .formatted(name));
     }
     CrateTable table =
         new CrateTable(

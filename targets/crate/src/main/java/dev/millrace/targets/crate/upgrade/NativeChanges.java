@@ -3,18 +3,25 @@ package dev.millrace.targets.crate.upgrade;
 import dev.millrace.targets.crate.values.Column;
 import dev.millrace.targets.crate.values.Names;
 import dev.millrace.targets.crate.values.TypeSurvey;
+import dev.millrace.targets.crate.writing.ColumnChange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * Finds the columns that must be replaced, so that a table is native and holds its values.
  *
  * @param isConversion whether the table is not native yet
+ * @param choice returns the column for a field's values
  * @param retypes the columns that may change to any type
  */
-record NativeChanges(boolean isConversion, boolean hasNumeric, Set<List<String>> retypes) {
+record NativeChanges(
+    boolean isConversion,
+    Function<TypeSurvey, Optional<Column>> choice,
+    Set<List<String>> retypes) {
   private static final Set<Column.Type> NUMBERS =
       Set.of(Column.Type.BIGINT, Column.Type.DOUBLE, Column.Type.NUMERIC);
 
@@ -29,8 +36,8 @@ record NativeChanges(boolean isConversion, boolean hasNumeric, Set<List<String>>
               isConversion && (column.isWrapper() || name.endsWith(ColumnChange.SUCCESSOR));
           if (isObsolete
               || (object.type() == Column.Type.DYNAMIC
-                  && values
-                      .column(hasNumeric)
+                  && choice
+                      .apply(values)
                       .filter(it -> isBetter(it, column, values, retypes.contains(path)))
                       .isPresent())) {
             changes.add(new ColumnChange(path, column));

@@ -11,7 +11,6 @@ import dev.millrace.targets.crate.client.Request;
 import dev.millrace.targets.crate.client.ServerVersion;
 import dev.millrace.targets.crate.tables.CrateTable;
 import dev.millrace.targets.crate.tables.Document;
-import dev.millrace.targets.crate.tables.LackingFields;
 import dev.millrace.targets.crate.tables.StoredDocuments;
 import dev.millrace.targets.crate.tables.TableColumns;
 import dev.millrace.targets.crate.tables.TableDefinition;
@@ -20,6 +19,9 @@ import dev.millrace.targets.crate.values.Column;
 import dev.millrace.targets.crate.values.Names;
 import dev.millrace.targets.crate.values.TypeSurvey;
 import dev.millrace.targets.crate.writing.BulkWriter;
+import dev.millrace.targets.crate.writing.ColumnChange;
+import dev.millrace.targets.crate.writing.MapChoice;
+import dev.millrace.targets.crate.writing.MisfitRows;
 import dev.millrace.targets.crate.writing.NewColumns;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -49,8 +51,10 @@ final class NativeUpgrade implements RowUpgrade {
   private final CrateClient client;
   private final CrateTable table;
   private final JsonMode mode;
-  private final boolean hasNumeric;
+
   private final NewColumns newColumns;
+  private final MisfitRows misfits;
+  private final MapChoice maps;
   private final TypeSurvey survey = new TypeSurvey();
   private final List<ColumnChange> replaced = new ArrayList<>();
   private final RowProgress progress = new RowProgress();
@@ -69,8 +73,10 @@ final class NativeUpgrade implements RowUpgrade {
     this.client = client;
     this.table = table;
     this.mode = mode;
-    this.hasNumeric = ServerVersion.requireSupported(client).hasNumeric();
+    boolean hasNumeric = ServerVersion.requireSupported(client).hasNumeric();
     this.newColumns = new NewColumns(client, table);
+    this.misfits = new MisfitRows(client, table, mode);
+    this.maps = new MapChoice(table, /* isNative= */ true, hasNumeric);
     this.toSave = documents(StoredDocuments.ALL);
     this.toRefill = documents(StoredDocuments.MISFITS);
     sample.forEach(survey::add);
@@ -100,8 +106,11 @@ final class NativeUpgrade implements RowUpgrade {
           misfitRows += row.isMisfit() ? 1 : 0;
           bytes += row.json().length;
         });
+    // Which objects are maps is decided as for a new table.
+    var _ = maps.missingIn(newColumns, Column.NEW, survey);
     for (ColumnChange change :
-        new NativeChanges(isConversion, hasNumeric, retypes).in(List.of(), table.data(), survey)) {
+        new NativeChanges(isConversion, maps::columnFor, retypes)
+            .in(List.of(), table.data(), survey)) {
       if (!change.isCustomizedIn(definition.sql())
           && table.data().hasDynamicParentOf(change.path())) {
         replaced.add(change);
@@ -128,7 +137,7 @@ final class NativeUpgrade implements RowUpgrade {
     rewritesAll = isConversion || !replaced.isEmpty();
     return rewritesAll
         || isMarked()
-        || (misfitRows > 0 && (!newColumns.affordable(additions()).isEmpty() || canRefill()));
+        || (misfitRows > 0 && (!newColumns.affordable(additions()).isEmpty() || misfits.canGain()));
   }
 
   private boolean isMarked() {
@@ -136,7 +145,7 @@ final class NativeUpgrade implements RowUpgrade {
   }
 
   private List<NewColumns.Addition> additions() {
-    return newColumns.missingIn(remaining(table.data(), List.of()), survey, hasNumeric);
+    return newColumns.missingIn(remaining(table.data(), List.of()), survey, maps::columnFor);
   }
 
   private Column remaining(Column column, List<String> path) {
@@ -150,35 +159,13 @@ final class NativeUpgrade implements RowUpgrade {
     return replaced.stream().anyMatch(it -> it.path().equals(path));
   }
 
-  private boolean canRefill() {
-    StoredDocuments misfits = documents(StoredDocuments.MISFITS);
-    for (List<Document> batch = misfits.next(); !batch.isEmpty(); batch = misfits.next()) {
-      if (batch.stream().anyMatch(this::gainsByRefill)) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  private boolean gainsByRefill(Document row) {
-    Document next = refilled(row);
-    return !next.isMisfit()
-        || !LackingFields.of(next, table.form(mode))
-            .equals(LackingFields.of(row, table.form(mode)));
-  }
-
-  private Document refilled(Document row) {
-    return row.with(table.form(mode).fit(row.json(), null, /* hasRoom= */ false));
-  }
-
   @Override
   public boolean achieves(List<String> path, ColumnType type) {
     TypeSurvey values = survey.at(path);
     Optional<Column> old = table.data().at(path);
     return old.isEmpty()
         || (values.isUniform()
-            && values
-                .column(hasNumeric)
+            && maps.columnFor(values)
                 .filter(it -> isReplaced(path) || it.sql().equals(old.get().sql()))
                 .filter(it -> RowUpgrade.hasType(it, type))
                 .isPresent());
@@ -257,13 +244,8 @@ final class NativeUpgrade implements RowUpgrade {
       changeColumns();
     }
     List<Document> batch = toRefill.next();
-    BulkWriter bulk = new BulkWriter(client, table);
-    // A row that the server rejects twice stays as it is, and verify reports what it lacks.
-    bulk.write(
-        bulk.write(batch.stream().map(this::refilled).toList()).stream()
-            .map(bulk::acceptedPart)
-            .filter(it -> it.data() != null)
-            .toList());
+    // A row that the server rejects stays as it is, and verify reports what it lacks.
+    new BulkWriter(client, table).rewrite(batch.stream().map(misfits::refilled).toList());
     if (batch.isEmpty()) {
       table.refresh();
       if (isMarked()) {

@@ -1,5 +1,6 @@
 package dev.millrace.targets.crate.values;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -139,11 +140,30 @@ public record Column(
   }
 
   /**
-   * Whether this is an array without a type that may be dropped, to get a type that the server
-   * cannot infer. Rows must then have their empty arrays in {@code data_misfit} too.
+   * Returns the paths of the nested columns that meet the condition, and whose objects are dynamic.
    */
-  public boolean isProvisionalArray() {
-    return type == Type.UNDEFINED && dimensions > 0 && !isDeclared;
+  public List<List<String>> pathsOf(Predicate<Column> condition) {
+    List<List<String>> paths = new ArrayList<>();
+    collectPaths(List.of(), condition, paths);
+    return paths;
+  }
+
+  private void collectPaths(
+      List<String> path, Predicate<Column> condition, List<List<String>> paths) {
+    if (type == Type.DYNAMIC) {
+      children.forEach((name, it) -> {
+        List<String> inner = Names.append(path, name);
+        if (condition.test(it)) {
+          paths.add(inner);
+        }
+        it.collectPaths(inner, condition, paths);
+      });
+    }
+  }
+
+  /** Whether a native table replaces this column when a fraction arrives. */
+  public boolean mayWiden() {
+    return type == Type.BIGINT && !isDeclared;
   }
 
   /** Whether the column stores a wrapper of Extended JSON, such as {@code $date}. */

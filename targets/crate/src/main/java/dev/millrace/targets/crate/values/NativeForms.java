@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Rewrites a document for a native table, whose values have no wrappers. The server would infer
- * wrong types from such values, so a write leaves out each field that has no column.
+ * wrong types from such values, so a write leaves out each field that has a value and no column.
  */
 final class NativeForms extends Rewriter {
   private final List<String> path = new ArrayList<>();
@@ -18,8 +18,14 @@ final class NativeForms extends Rewriter {
   private boolean lacksColumns;
   private final List<List<String>> withheld = new ArrayList<>();
 
-  NativeForms(JsonMode mode, Purpose purpose) {
+  private final boolean createsUntypedColumns;
+
+  /**
+   * @param createsUntypedColumns whether a write keeps nulls and empty values that have no column
+   */
+  NativeForms(JsonMode mode, Purpose purpose, boolean createsUntypedColumns) {
     super(new Conversions(mode, /* isNative= */ true), purpose);
+    this.createsUntypedColumns = createsUntypedColumns;
   }
 
   @Override
@@ -55,8 +61,16 @@ final class NativeForms extends Rewriter {
     if (column == null && object.type() == Column.Type.IGNORED) {
       return Optional.of(untyped(value));
     }
-    // As in SQL, a null equals a missing field. Without a column, it would create one that can
-    // never become a timestamp.
+    if (column == null
+        && createsUntypedColumns
+        && object.type() == Column.Type.DYNAMIC
+        && EmptyValues.showsNoType(value)) {
+      if (!(Wrappers.opened(value) instanceof Value.Null)) {
+        withheld.add(List.copyOf(path));
+      }
+      return Optional.of(empty(value));
+    }
+    // As in SQL, a null equals a missing field.
     if (Wrappers.opened(value) instanceof Value.Null none) {
       return column != null && purpose == Purpose.WRITE ? Optional.of(none) : Optional.empty();
     }
@@ -77,14 +91,17 @@ final class NativeForms extends Rewriter {
     return stored;
   }
 
+  /** Gives the fields of a value that shows no type the names of their columns. */
+  private Value empty(Value given) {
+    Value opened = Wrappers.opened(given);
+    return opened instanceof Value.Fields(var fields)
+        ? object(fields, Column.NEW)
+        : opened.mapParts(this::empty);
+  }
+
   private Optional<Value> value(Value given, Column column, int dimensions) {
     Value opened = Wrappers.opened(given);
     if (opened instanceof Value.Null || column.type() == Column.Type.UNDEFINED) {
-      if (column.isProvisionalArray()
-          && opened instanceof Value.Elements
-          && EmptyValues.showsNoType(opened)) {
-        note(Converted.Loss.FORM);
-      }
       return Optional.of(untyped(withFractions(given)));
     }
     if (dimensions > 0) {
@@ -97,6 +114,8 @@ final class NativeForms extends Rewriter {
           ? Optional.of(object(fields, column))
           : Optional.empty();
     }
+    lacksColumns |=
+        column.mayWiden() && Numerals.of(given).filter(Numerals::hasFraction).isPresent();
     // A number among dates may count seconds, or stand for "never".
     boolean isUnclearTime =
         purpose == Purpose.WRITE

@@ -16,14 +16,17 @@ final class NativeJson {
   private final byte[] bson;
   private final JsonBuffer out;
 
-  private NativeJson(RawValue document) {
+  private final boolean createsUntypedColumns;
+
+  private NativeJson(RawValue document, boolean createsUntypedColumns) {
+    this.createsUntypedColumns = createsUntypedColumns;
     this.bson = document.bytes();
     this.out = new JsonBuffer(document.length() * 3 / 2);
   }
 
   /** Returns null for any other document. The BSON must be valid. */
-  static byte @Nullable [] of(RawValue document, Column data) {
-    NativeJson json = new NativeJson(document);
+  static byte @Nullable [] of(RawValue document, Column data, boolean createsUntypedColumns) {
+    NativeJson json = new NativeJson(document, createsUntypedColumns);
     return json.value(BsonBytes.DOCUMENT, document.offset(), data, 0)
         ? json.out.toByteArray()
         : null;
@@ -44,7 +47,7 @@ final class NativeJson {
         if (!value(type, value, column, column.dimensions())) {
           return false;
         }
-      } else if (type != BsonBytes.NULL) {
+      } else if (type != BsonBytes.NULL || createsUntypedColumns) {
         return false;
       }
       at = BsonBytes.skipValue(type, bson, value);
@@ -78,10 +81,7 @@ final class NativeJson {
       return plain(type, at);
     }
     if (dimensions > 0) {
-      // An empty array in a provisional column needs data_misfit, which only NativeForms asks for.
-      return type == BsonBytes.ARRAY
-          && !column.isProvisionalArray()
-          && array(at, column, dimensions - 1);
+      return type == BsonBytes.ARRAY && array(at, column, dimensions - 1);
     }
     return switch (column.type()) {
       case DYNAMIC -> type == BsonBytes.DOCUMENT && object(at, column);

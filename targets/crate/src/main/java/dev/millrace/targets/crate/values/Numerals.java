@@ -42,6 +42,11 @@ final class Numerals {
     return number.indexOf('.') >= 0 || hasExponent(number);
   }
 
+  /** Whether the number is not whole. */
+  static boolean hasFraction(String number) {
+    return isFraction(number) && new BigDecimal(number).stripTrailingZeros().scale() > 0;
+  }
+
   private static boolean hasExponent(String number) {
     return number.indexOf('E') >= 0 || number.indexOf('e') >= 0;
   }

@@ -11,14 +11,15 @@ public final class TableForm {
   private final JsonMode mode;
   private final boolean isNative;
   private final boolean hasSpecialColumns;
+  private final boolean storesEmptyValues;
 
   /**
    * A document as a row stores it.
    *
    * @param needsOriginal whether {@code data} does not show the whole document exactly
-   * @param needsColumns whether the document has fields for which the table should get columns
-   * @param withheld the empty arrays and objects that a native table lacks, because they show no
-   *     type for a column
+   * @param needsColumns whether the document has fields for which the table should get new or wider
+   *     columns
+   * @param withheld the empty arrays and objects for which a native table has no column
    */
   public record Fitted(
       DocumentFitter.Fit fit,
@@ -32,6 +33,15 @@ public final class TableForm {
   }
 
   public TableForm(Column data, JsonMode mode, boolean isNative) {
+    this(data, mode, isNative, false);
+  }
+
+  /**
+   * @param storesEmptyValues whether the server creates an untyped column for a null or an empty
+   *     array
+   */
+  public TableForm(Column data, JsonMode mode, boolean isNative, boolean storesEmptyValues) {
+    this.storesEmptyValues = storesEmptyValues;
     this.data = data;
     this.mode = mode;
     this.isNative = isNative;
@@ -53,7 +63,7 @@ public final class TableForm {
   public Fitted fit(byte[] json, @Nullable RawValue bson, boolean hasRoom) {
     // Most documents need not be parsed into a tree.
     if (isNative) {
-      byte[] direct = bson == null ? null : NativeJson.of(bson, data);
+      byte[] direct = bson == null ? null : NativeJson.of(bson, data, hasRoom && storesEmptyValues);
       return direct == null ? fitNative(json, hasRoom) : Fitted.unchanged(direct);
     }
     DocumentFitter.Fit fit = DocumentFitter.of(json, data, hasRoom);
@@ -74,7 +84,7 @@ public final class TableForm {
   }
 
   private Fitted fitNative(byte[] json, boolean hasRoom) {
-    NativeForms forms = new NativeForms(mode, Rewriter.Purpose.WRITE);
+    NativeForms forms = new NativeForms(mode, Rewriter.Purpose.WRITE, hasRoom && storesEmptyValues);
     DocumentFitter.Fit fit =
         DocumentFitter.of(forms.rewrite(Value.parse(json), data).json(), data, hasRoom);
     return fitted(
@@ -107,7 +117,7 @@ public final class TableForm {
   }
 
   private Value rewrite(byte[] json, Rewriter.Purpose purpose) {
-    return (isNative ? new NativeForms(mode, purpose) : new ColumnForms(mode, purpose))
+    return (isNative ? new NativeForms(mode, purpose, false) : new ColumnForms(mode, purpose))
         .rewrite(Value.parse(json), data);
   }
 }

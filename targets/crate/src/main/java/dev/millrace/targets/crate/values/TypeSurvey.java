@@ -42,6 +42,12 @@ public final class TypeSurvey {
   /** Later decimals may have this many more digits before the point than the largest one so far. */
   private static final int SPARE_DIGITS = 3;
 
+  /**
+   * A longer integer may be an id, or a time in milliseconds, which CrateDB would read as seconds
+   * from a {@code DOUBLE PRECISION}.
+   */
+  private static final int MAX_DIGITS_OF_SECONDS = 11;
+
   private static final Pattern PLAIN_DATE =
       Pattern.compile("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{3}Z");
 
@@ -211,7 +217,23 @@ public final class TypeSurvey {
   }
 
   /**
-   * An int32 gets a double, because JavaScript stores one field as either, depending on its value.
+   * Returns the column that replaces a {@code BIGINT} which has met a fraction; empty if no type
+   * keeps the meaning of the integers.
+   */
+  public Optional<Column> widerColumn(boolean hasNumeric, int dimensions) {
+    if (integerDigits <= MAX_DIGITS_OF_SECONDS) {
+      return Optional.of(columnWithFractions(hasNumeric, dimensions));
+    }
+    return hasNumeric ? Optional.of(column(Column.Type.NUMERIC, dimensions)) : Optional.empty();
+  }
+
+  public boolean hasFraction() {
+    return scale > 0;
+  }
+
+  /**
+   * * An int32 gets a double, because JavaScript stores one field as either, depending on its
+   * value.
    */
   private Column.Type numberType(boolean hasNumeric) {
     if (!hasDecimal && allLongs && ((isInteger && !hasDouble) || !allDoubles)) {

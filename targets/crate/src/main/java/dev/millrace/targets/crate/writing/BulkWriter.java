@@ -64,8 +64,18 @@ public final class BulkWriter {
     return requests.await();
   }
 
+  /**
+   * Writes stored rows again, each without the fields that the table rejects. Returns false if it
+   * rejects a whole row, which then stays as it is.
+   */
+  public boolean rewrite(List<Document> rows) {
+    List<Document> parts = write(rows).stream().map(this::acceptedPart).toList();
+    List<Document> withData = parts.stream().filter(it -> it.data() != null).toList();
+    return write(withData).isEmpty() && withData.size() == parts.size();
+  }
+
   /** Returns the part of a rejected document that the table accepts. The caller must write it. */
-  public Document acceptedPart(Rejection rejection) {
+  Document acceptedPart(Rejection rejection) {
     return new RejectedFields(
             rejection.document(),
             table.data(),

@@ -51,7 +51,7 @@ final class ColumnPlanner {
    * if the table is full.
    */
   boolean declare(
-      CrateTable table, Namespace collection, List<Document> documents, ValueWarnings gaps) {
+      CrateTable table, Namespace collection, List<Document> documents, NativeColumns existing) {
     JsonMode mode = config.tables().json();
     TypeSurvey survey = new TypeSurvey();
     int needed =
@@ -70,42 +70,27 @@ final class ColumnPlanner {
     sample.forEach(survey::add);
     NewColumns columns = new NewColumns(client.forTable(table.name()), table);
     if (table.columns().isNative()) {
-      gaps.withheld(
-          new UntypedColumns(client.forTable(table.name()), table)
-              .prepareFor(survey, documents.getFirst()));
-      List<NewColumns.Addition> missing =
-          columns.missingIn(table.form(mode).data(), survey, version().hasNumeric());
-      gaps.withheld(withheldEarlier(table, missing, sample));
+      MapChoice maps = new MapChoice(table, /* isNative= */ true, version().hasNumeric());
+      existing.untyped().prepareFor(survey, maps, documents.getFirst());
+      existing.integers().widenFor(survey, version().hasNumeric());
+      List<NewColumns.Addition> missing = maps.missingIn(columns, table.form(mode).data(), survey);
+      existing
+          .withheld()
+          .note(
+              missing.stream()
+                  .filter(it -> it.values().hasEmptyValue())
+                  .map(NewColumns.Addition::path)
+                  .toList());
       return add(table, columns, missing);
     }
     List<NewColumns.Addition> missing =
-        MapChoice.missingIn(table, columns, table.form(mode).data(), survey);
+        new MapChoice(table, /* isNative= */ false, /* hasNumeric= */ true)
+            .missingIn(columns, table.form(mode).data(), survey);
     missing.stream()
         .filter(it -> becomesText(it.column()))
         .findFirst()
         .ifPresent(it -> explainText(table, it.path()));
     return add(table, columns, MapChoice.toDeclare(missing));
-  }
-
-  /**
-   * Returns the new columns whose empty values are missing in the rows of earlier starts. No record
-   * lists those rows, but the sample shows that the source has such documents.
-   */
-  private List<List<String>> withheldEarlier(
-      CrateTable table, List<NewColumns.Addition> missing, List<RawValue> sample) {
-    List<List<String>> paths =
-        missing.stream()
-            .filter(it -> it.values().hasEmptyValue())
-            .map(NewColumns.Addition::path)
-            .collect(Collectors.toList());
-    if (!paths.isEmpty()) {
-      TypeSurvey ofSource = new TypeSurvey();
-      sample.forEach(ofSource::add);
-      paths.removeIf(it -> !ofSource.at(it).hasEmptyValue());
-    }
-    return paths.isEmpty() || !CrateUserTables.hasRows(client, config.schema(), table.name())
-        ? List.of()
-        : paths;
   }
 
   private static boolean add(
@@ -114,15 +99,18 @@ final class ColumnPlanner {
         .filter(it -> it.column().type() == Column.Type.IGNORED)
         // An object with a key for each day can have a map under each of them.
         .limit(MOST_MAP_WARNINGS)
-        .forEach(it ->
-            Warning.of(
-                    "MR-CRATE-MAP",
-                    "comparisons and sums inside field {field} of table {table} need a cast, such as ::DOUBLE",
-                    shown(it.path()),
-                    table.name())
-                .advice("Its keys are data, so it gets one column without types")
-                .log(ColumnPlanner.class));
+        .forEach(it -> explainMap(table, it.path()));
     return columns.add(additions);
+  }
+
+  static void explainMap(CrateTable table, List<String> path) {
+    Warning.of(
+            "MR-CRATE-MAP",
+            "comparisons and sums inside field {field} of table {table} need a cast, such as ::DOUBLE",
+            shown(path),
+            table.name())
+        .advice("Its keys are data, so it gets one column without types")
+        .log(ColumnPlanner.class);
   }
 
   private ServerVersion version() {

@@ -217,7 +217,9 @@ public final class CrateStorage implements TableStorage, SharedStorage, Removabl
               "To convert it, stop the pipeline and run `millrace tables upgrade` (for cdc-relay: with CRATEDB_NATIVE=true)")
           .log(CrateStorage.class);
     }
-    open.put(name, new RowWriter(client.forTable(name), table, config, planner));
+    open.put(
+        name,
+        new RowWriter(client.forTable(name), table, config, planner, records::requireOwnTerm));
   }
 
   /** Adds the columns that Millrace needs to an existing table. */
@@ -227,12 +229,17 @@ public final class CrateStorage implements TableStorage, SharedStorage, Removabl
       throw new ForeignTables(client, config).refused(name);
     }
     boolean added = new TableCreator(client, config).complete(name, columns);
-    return new CrateTable(
-        client.forTable(name),
-        config.schema(),
-        name,
-        added ? columnsOf(name) : columns,
-        softDeletes);
+    CrateTable table =
+        new CrateTable(
+            client.forTable(name),
+            config.schema(),
+            name,
+            added ? columnsOf(name) : columns,
+            softDeletes);
+    if (table.columns().isNative()) {
+      new ColumnReplacer(client.forTable(name), table, config, records::requireOwnTerm).recover();
+    }
+    return table;
   }
 
   private TableColumns columnsOf(String name) {

@@ -14,26 +14,32 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Chooses the new objects that become maps in a table that is not native. That format promises a
- * column for each key, and queries rely on it. So only two kinds of objects become maps: those
- * whose keys are ids, and those for whose keys the table has no room.
+ * Chooses the new objects that become maps. CrateDB cuts fractions in sums and comparisons inside a
+ * map, so only two kinds of objects become maps: those whose keys are ids, and those for whose keys
+ * the table has no room.
  */
-final class MapChoice {
+public final class MapChoice {
   private final CrateTable table;
+  private final boolean isNative;
+  private final boolean hasNumeric;
   private final Set<TypeSurvey> tooLarge = new HashSet<>();
 
-  private MapChoice(CrateTable table) {
+  /**
+   * @param isNative whether the new columns are native
+   */
+  public MapChoice(CrateTable table, boolean isNative, boolean hasNumeric) {
     this.table = table;
+    this.isNative = isNative;
+    this.hasNumeric = hasNumeric;
   }
 
   /** Returns the columns that {@code data} lacks, of which each map is one. */
-  static List<Addition> missingIn(
-      CrateTable table, NewColumns columns, Column data, TypeSurvey survey) {
-    MapChoice choice = new MapChoice(table);
+  public List<Addition> missingIn(NewColumns columns, Column data, TypeSurvey survey) {
+    int present = table.columns().count() - table.data().count() + data.count();
     List<Addition> missing;
     do {
-      missing = columns.missingIn(data, survey, choice::columnFor);
-    } while (choice.givesUpLargest(missing));
+      missing = columns.missingIn(data, survey, this::columnFor);
+    } while (givesUpLargest(missing, present));
     return missing;
   }
 
@@ -49,9 +55,10 @@ final class MapChoice {
     return missing.stream().filter(it -> paths.contains(it.path())).toList();
   }
 
-  private Optional<Column> columnFor(TypeSurvey values) {
+  /** Returns the column for these values, with the maps that {@link #missingIn} has chosen. */
+  public Optional<Column> columnFor(TypeSurvey values) {
     return values
-        .column(/* hasNumeric= */ true)
+        .column(hasNumeric)
         .map(it ->
             it.type() == Column.Type.IGNORED && values.isReadableMap() && !tooLarge.contains(values)
                 ? it.with(Column.Type.DYNAMIC, it.children())
@@ -59,13 +66,13 @@ final class MapChoice {
   }
 
   /** Returns false if all columns fit, or no further object could become a map. */
-  private boolean givesUpLargest(List<Addition> missing) {
+  private boolean givesUpLargest(List<Addition> missing, int present) {
     List<Addition> readable =
         missing.stream()
             .filter(it -> it.column().type() == Column.Type.DYNAMIC && it.values().isMap())
             .toList();
     if (readable.isEmpty()
-        || missing.stream().mapToInt(MapChoice::cost).sum() <= roomFor(readable)) {
+        || present + missing.stream().mapToInt(this::cost).sum() <= limitFor(readable)) {
       return false;
     }
     return readable.stream()
@@ -74,16 +81,19 @@ final class MapChoice {
         .orElse(false);
   }
 
-  /** Keys that arrive one by one, as days do, get columns only within the {@link ColumnBudget}. */
-  private long roomFor(List<Addition> maps) {
+  /**
+   * The keys of maps get columns only within the {@link ColumnBudget}, unless the server creates
+   * them all from one row.
+   */
+  private long limitFor(List<Addition> maps) {
     long limit = table.maxColumns();
-    boolean arriveAtOnce = maps.stream().allMatch(it -> it.values().hasFixedKeys());
-    return (arriveAtOnce ? limit : ColumnBudget.forMaps(limit)) - table.columns().count();
+    boolean arriveAtOnce = !isNative && maps.stream().allMatch(it -> it.values().hasFixedKeys());
+    return arriveAtOnce ? limit : ColumnBudget.forMaps(limit);
   }
 
   /** Extended JSON needs a second column for the wrapper of a date or decimal. */
-  private static int cost(Addition addition) {
+  private int cost(Addition addition) {
     Column.Type type = addition.column().type();
-    return type == Column.Type.TIMESTAMP || type == Column.Type.NUMERIC ? 2 : 1;
+    return !isNative && (type == Column.Type.TIMESTAMP || type == Column.Type.NUMERIC) ? 2 : 1;
   }
 }

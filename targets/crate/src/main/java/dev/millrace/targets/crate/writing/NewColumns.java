@@ -41,15 +41,12 @@ public final class NewColumns {
     this.table = table;
   }
 
-  /** Returns the native columns that {@code data} lacks. Outer and frequent fields come first. */
-  public List<Addition> missingIn(Column data, TypeSurvey survey, boolean hasNumeric) {
-    return missingIn(data, survey, it -> it.column(hasNumeric));
-  }
-
   /**
+   * Returns the native columns that {@code data} lacks. Outer and frequent fields come first.
+   *
    * @param choice returns the column for a field's values; empty if it gets none
    */
-  List<Addition> missingIn(
+  public List<Addition> missingIn(
       Column data, TypeSurvey survey, Function<TypeSurvey, Optional<Column>> choice) {
     List<Addition> missing = new ArrayList<>();
     collect(new Addition(List.of(), data, survey, false), choice, missing);

@@ -1,5 +1,6 @@
 package dev.millrace.targets.crate.writing;
 
+import dev.millrace.internal.log.WarnOnce;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Failure;
@@ -56,14 +57,20 @@ public final class RowWriter {
   private final BulkWriter bulk;
   private final RowRemover remover;
   private final ColumnPlanner planner;
-  private final ValueWarnings warnings;
+  private final NativeColumns nativeColumns;
+  private final WarnOnce warnings = new WarnOnce(RowWriter.class);
 
   /** False once a document was rejected that would exceed the table's limit of columns. */
   private boolean hasRoom = true;
 
-  RowWriter(CrateClient client, CrateTable table, CrateSettings config, ColumnPlanner planner) {
+  RowWriter(
+      CrateClient client,
+      CrateTable table,
+      CrateSettings config,
+      ColumnPlanner planner,
+      Runnable requireTerm) {
     this.planner = planner;
-    this.warnings = new ValueWarnings(table);
+    this.nativeColumns = NativeColumns.of(client, table, config, requireTerm);
     this.mode = config.tables().json();
     this.keepsMisfitsAsText = config.keepsMisfitsAsText();
     this.table = table;
@@ -127,13 +134,14 @@ public final class RowWriter {
     // Wait for the bulk requests first, because none may run while columns are created.
     handleRejected(work.plain.await(), work);
     if (!work.needingColumns.isEmpty()
-        && !planner.declare(table, batch.collection(), work.needingColumns, warnings)) {
+        && !planner.declare(table, batch.collection(), work.needingColumns, nativeColumns)) {
       reportFull();
     }
-    warnings.columnsAdded();
+
     Stream.concat(work.needingColumns.stream(), work.awaitingColumns.stream())
         .forEach(document -> writeWithNewColumns(document, work));
     handleRejected(bulk.write(work.later), work);
+    nativeColumns.withheld().fillNewColumns();
     if (table.usesSoftDeletes()) {
       remover.softDelete(work.deletes);
     } else {
@@ -209,7 +217,10 @@ public final class RowWriter {
   private Optional<Document> fitted(Document whole, TableForm.Fitted next, Work work) {
     Document document = whole.with(next);
     DocumentFitter.Fit fit = next.fit();
-    warnings.written(next);
+    nativeColumns.withheld().note(next.withheld());
+    if (next.isRounded()) {
+      reportRounded();
+    }
     work.lacking.remove(document.oid());
     if (fit.newColumns() > 0 && table.losesEmptyName(document)) {
       return applyPolicy(
@@ -280,6 +291,17 @@ public final class RowWriter {
   private boolean addsOnlyEmptyValues(Document document) {
     return DocumentFitter.of(table.storable(document).fitting(), table.data(), true).newColumns()
         == 0;
+  }
+
+  private void reportRounded() {
+    warnings.warn(
+        table.name(),
+        () ->
+            Warning.of(
+                    "MR-CRATE-ROUNDED",
+                    "table {table} has rounded decimals in `data`, because their columns hold fewer digits",
+                    table.name())
+                .advice("`data_misfit` has the exact documents"));
   }
 
   private void reportFull() {

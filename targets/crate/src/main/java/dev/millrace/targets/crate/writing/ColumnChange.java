@@ -1,4 +1,4 @@
-package dev.millrace.targets.crate.upgrade;
+package dev.millrace.targets.crate.writing;
 
 import static dev.millrace.targets.crate.values.Names.append;
 import static dev.millrace.targets.crate.values.Names.subscripts;
@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -20,8 +21,9 @@ import java.util.regex.Pattern;
  * Changes the type of a column in {@code data}. CrateDB cannot do that in place, so a second
  * column, the successor, is filled and then takes the name.
  */
-record ColumnChange(List<String> path, Column type) {
-  static final String SUCCESSOR = "__millrace_upgrade";
+public record ColumnChange(List<String> path, Column type) {
+  public static final String SUCCESSOR = "__millrace_upgrade";
+  private static final String PREDECESSOR = "__millrace_replaced";
 
   /** The types that CrateDB infers from values. All others were declared by a user. */
   private static final Set<Column.Type> INFERRED =
@@ -39,7 +41,7 @@ record ColumnChange(List<String> path, Column type) {
    * @param retypes the columns that may change to any type, which can break queries. Others only
    *     change between number types
    */
-  static List<ColumnChange> neededIn(
+  public static List<ColumnChange> neededIn(
       List<String> parent, Column object, FieldSurvey survey, Set<List<String>> retypes) {
     List<ColumnChange> changes = new ArrayList<>();
     survey
@@ -76,31 +78,47 @@ record ColumnChange(List<String> path, Column type) {
             .containsAll(List.of(one.type(), other.type()));
   }
 
-  /** Returns the SQL names of the temporary columns that an interrupted upgrade has left. */
-  static List<String> leftovers(List<String> parent, Column object) {
-    List<String> found = new ArrayList<>();
+  /** Returns the paths of the temporary columns that an interrupted change has left. */
+  public static List<List<String>> temporaryIn(List<String> parent, Column object) {
+    List<List<String>> found = new ArrayList<>();
     object
         .children()
         .forEach((name, child) -> {
           List<String> path = append(parent, name);
           found.addAll(
-              name.endsWith(SUCCESSOR)
-                  ? List.of("data" + subscripts(path))
-                  : leftovers(path, child));
+              name.endsWith(SUCCESSOR) || name.endsWith(PREDECESSOR)
+                  ? List.of(path)
+                  : temporaryIn(path, child));
         });
     return found;
   }
 
-  String column() {
+  /** Returns the path that the column had, if this path is a {@link #predecessor}. */
+  static Optional<List<String>> nameOfPredecessor(List<String> path) {
+    return Optional.of(path.getLast())
+        .filter(it -> it.endsWith(PREDECESSOR))
+        .map(it -> sibling(path, it.substring(0, it.length() - PREDECESSOR.length())));
+  }
+
+  private static List<String> sibling(List<String> path, String name) {
+    return append(path.subList(0, path.size() - 1), name);
+  }
+
+  /** The temporary path of the old column, while the successor takes its name. */
+  List<String> predecessor() {
+    return sibling(path, path.getLast() + PREDECESSOR);
+  }
+
+  public String column() {
     return "data" + subscripts(path);
   }
 
-  List<String> successor() {
-    return append(path.subList(0, path.size() - 1), path.getLast() + SUCCESSOR);
+  public List<String> successor() {
+    return sibling(path, path.getLast() + SUCCESSOR);
   }
 
   /** The statements that replace the column with its successor. */
-  List<String> statements(String table) {
+  public List<String> statements(String table) {
     return List.of(
         "ALTER TABLE %s DROP COLUMN %s".formatted(table, column()),
         "ALTER TABLE %s RENAME COLUMN data%s TO %s"
@@ -113,7 +131,7 @@ record ColumnChange(List<String> path, Column type) {
    *
    * @param definition the result of {@code SHOW CREATE TABLE}
    */
-  boolean isCustomizedIn(String definition) {
+  public boolean isCustomizedIn(String definition) {
     Pattern declaration =
         Pattern.compile(
             "(?m)^( {4,})" + Pattern.quote(Names.quoted(path.getLast())) + "(.*(?:\n\\1[ )].*)*+)");
@@ -126,7 +144,7 @@ record ColumnChange(List<String> path, Column type) {
   }
 
   /** Adds a copy of the field to the document, with the successor's name. */
-  Value copiedIn(Value document) {
+  public Value copiedIn(Value document) {
     return copiedIn(document, 0);
   }
 
