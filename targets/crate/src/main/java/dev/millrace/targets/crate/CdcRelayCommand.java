@@ -35,7 +35,7 @@ import picocli.CommandLine.TypeConversionException;
       "  CRATEDB_SQLALCHEMY_URL  crate://user:password@host:4200, with /schema/table and ?ssl=true if needed. This or one of the next two is required.",
       "  CRATEDB_URL  http://host:4200; several nodes are separated by commas.",
       "  CRATEDB_CLUSTER_URL  Either form, as in cratedb-toolkit. CRATEDB_USERNAME, CRATEDB_PASSWORD and CRATEDB_SCHEMA supply what it lacks.",
-      "  CRATEDB_NATIVE  true: as --native. Default: false.",
+      "  CRATEDB_NATIVE  true: as --native. false: a new table has Extended JSON.",
       "  CRATEDB_TABLE  table or schema.table. Default: the address's, else cdc-testdrive.",
       "  MONGO_RESUME_TOKENS_COLLECTION  Collection that stores the resume position. Default: cs_resume_tokens.",
       "  HTTP_PORT  Port of the web page, health checks and HTTP API on all interfaces; 0 uses a free port. Default: 3000.",
@@ -47,7 +47,7 @@ import picocli.CommandLine.TypeConversionException;
       "  export MONGODB_URL='mongodb://localhost:27017/?replicaSet=rs0'",
       "  export CRATEDB_SQLALCHEMY_URL='crate://localhost:4200/?schema=doc'",
       "  ./millrace check",
-      "  ./millrace cdc-relay --native"
+      "  ./millrace cdc-relay"
     })
 public final class CdcRelayCommand implements PipelineCommand {
   @Option(
@@ -99,7 +99,7 @@ public final class CdcRelayCommand implements PipelineCommand {
   @Option(
       names = "--native",
       description = {
-        "Give a new table columns of the BSON types: dates are timestamps, decimals are numbers, and ObjectIds are text. Default: CRATEDB_NATIVE, else Extended JSON."
+        "Give a new table columns of the BSON types: dates are timestamps, decimals are numbers, and ObjectIds are text. Default: CRATEDB_NATIVE; else on, unless this relay already writes Extended JSON."
       })
   private boolean isNative;
 

@@ -91,7 +91,7 @@ final class CdcRelayReader {
             CrateObjects.DYNAMIC,
             OnMisfit.TEXT,
             relay.replacesTable() ? OnForeignTable.SET_ASIDE : OnForeignTable.REFUSE,
-            variables.value(CdcRelay.NATIVE, Values::truth, "true or false").orElse(false),
+            variables.value(CdcRelay.NATIVE, Values::truth, "true or false"),
             Optional.empty());
     CopyPlan copy = Variables.copy(relay.snapshot(), true);
     PipelineConfig pipeline =

@@ -76,7 +76,7 @@ public final class CrateCodes implements CodeSection {
         new Code(
             "MR-CRATE-NOT-NATIVE",
             Reaction.CONTINUES,
-            "A table stores dates and decimals as text, so comparisons without a cast give wrong answers.",
+            "A table with Extended JSON stores dates and decimals as text, so comparisons without a cast give wrong answers.",
             "Cast them in queries. Or set `native: true`, stop the pipeline with `millrace stop`, and run `millrace tables upgrade`."),
         new Code(
             "MR-CRATE-ROUNDED",
@@ -86,7 +86,7 @@ public final class CrateCodes implements CodeSection {
         new Code(
             "MR-CRATE-MAP",
             Reaction.CONTINUES,
-            "An object whose keys are data is one column `OBJECT(IGNORED)`. Its values have no types, so comparisons without a cast can give wrong answers.",
+            "An object whose keys are ids, or too many for columns, is one column `OBJECT(IGNORED)`. Its values have no types, so comparisons without a cast can give wrong answers.",
             "Cast them in queries. For a column for each key, declare the field as `OBJECT(DYNAMIC)` when you create the table."),
         new Code(
             "MR-CRATE-UPGRADE",

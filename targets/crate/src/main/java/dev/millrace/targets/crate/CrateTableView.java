@@ -38,7 +38,8 @@ final class CrateTableView extends StorageView {
     TableForm form =
         table(namespace)
             .flatMap(reader::form)
-            .orElseGet(() -> new TableForm(Column.NEW, json(), target.isNative()));
+            .orElseGet(
+                () -> new TableForm(Column.NEW, json(), target.nativeSetting().orElse(true)));
     out.raw(form.comparable(json.toByteArray()).json());
   }
 

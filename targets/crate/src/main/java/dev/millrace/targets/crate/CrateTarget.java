@@ -36,7 +36,8 @@ import java.util.stream.Collectors;
  * A schema of a CrateDB cluster.
  *
  * @param nodes {@code http://host:4200} or {@code https://host:4200}, used in turn
- * @param isNative whether the columns of new tables follow the BSON types, without wrappers
+ * @param nativeSetting whether the columns of new tables follow the BSON types, without wrappers.
+ *     If it is empty, the pipeline keeps its format, and a new one is native
  * @param shards of each new table; empty for the server's default
  */
 public record CrateTarget(
@@ -47,7 +48,7 @@ public record CrateTarget(
     CrateObjects objects,
     OnMisfit onMisfit,
     OnForeignTable onForeignTable,
-    boolean isNative,
+    Optional<Boolean> nativeSetting,
     Optional<Integer> shards)
     implements TableTarget {
   private static final String NEW_TABLES_ONLY =
@@ -80,7 +81,16 @@ public record CrateTarget(
       CrateObjects objects,
       OnMisfit onMisfit,
       OnForeignTable onForeignTable) {
-    this(nodes, login, schema, tables, objects, onMisfit, onForeignTable, false, Optional.empty());
+    this(
+        nodes,
+        login,
+        schema,
+        tables,
+        objects,
+        onMisfit,
+        onForeignTable,
+        Optional.empty(),
+        Optional.empty());
   }
 
   CrateSettings settings() {
@@ -92,7 +102,7 @@ public record CrateTarget(
         objects == CrateObjects.DYNAMIC,
         onForeignTable == OnForeignTable.SET_ASIDE,
         onMisfit == OnMisfit.TEXT,
-        isNative,
+        nativeSetting,
         shards);
   }
 
@@ -111,7 +121,7 @@ public record CrateTarget(
     return new CrateStorage(settings(), context);
   }
 
-  /** Rows carry their BSON even without the setting, because a table stays native. */
+  /** Rows carry their BSON whatever the setting is, because each table keeps its format. */
   @Override
   public TableParcel.Form form(TableStorage storage) {
     TableParcel.Form usual = TableTarget.super.form(storage);

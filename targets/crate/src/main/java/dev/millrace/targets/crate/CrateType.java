@@ -15,7 +15,6 @@ import dev.millrace.targets.TargetType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /** The target type {@code crate} and its settings. */
 public final class CrateType implements TargetType {
@@ -37,8 +36,9 @@ public final class CrateType implements TargetType {
   private static final Setting<Boolean> NATIVE =
       Setting.truth(
               "native",
-              "`true` gives new tables [columns of the BSON types](#native-tables), without wrappers.")
-          .orElse(false);
+              "`true` gives new tables [columns of the BSON types](#native-tables), and `false` [Extended JSON](#extended-json).")
+          .defaultsTo(
+              "`false` if `json` is set; else the pipeline's format, which is `true` for a new one");
   private static final Setting<Integer> SHARDS =
       Setting.value(
               "shards",
@@ -101,11 +101,6 @@ public final class CrateType implements TargetType {
   }
 
   @Override
-  public Set<String> recommendedFlags() {
-    return Set.of(NATIVE.key());
-  }
-
-  @Override
   public Target configure(Settings settings, TargetContext pipeline) {
     List<CrateUrl> urls = urls(settings);
     Optional<DatabaseLogin> ofUrl = urls.stream().flatMap(url -> url.login().stream()).findFirst();
@@ -133,11 +128,18 @@ public final class CrateType implements TargetType {
             settings.get(OBJECT),
             settings.get(ON_MISFIT),
             settings.get(ON_FOREIGN_TABLE),
-            settings.get(NATIVE),
+            nativeSetting(settings),
             settings.find(SHARDS));
     String key = (settings.has(URL) ? URL : URLS).key();
     urls.forEach(url -> url.ignoredBy(target).forEach(it -> settings.ignored(key, it)));
     return target;
+  }
+
+  /** A user who chooses a JSON format expects {@code data} in that format. */
+  private static Optional<Boolean> nativeSetting(Settings settings) {
+    return settings
+        .find(NATIVE)
+        .or(() -> settings.has(TableOptions.JSON) ? Optional.of(false) : Optional.empty());
   }
 
   private static List<CrateUrl> urls(Settings settings) {

@@ -267,8 +267,9 @@ class CdcRelayConfigTest {
         .isEqualTo("mongodb://ann:p%40ss@db:1/?directConnection=true");
     assertThat(pipeline(variables).name()).isEqualTo("cdc-relay.shop.my orders");
     assertThat(crate(variables))
-        .extracting(CrateTarget::schema, it -> it.tables().name().template(), CrateTarget::isNative)
-        .containsExactly("sales", "orders", true);
+        .extracting(
+            CrateTarget::schema, it -> it.tables().name().template(), CrateTarget::nativeSetting)
+        .containsExactly("sales", "orders", Optional.of(true));
     assertThat(crate(variables).login()).contains(new DatabaseLogin("bob", new Secret("secret")));
   }
 

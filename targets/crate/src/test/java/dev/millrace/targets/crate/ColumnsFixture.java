@@ -99,7 +99,7 @@ abstract class ColumnsFixture extends CrateFixture {
         CrateObjects.DYNAMIC,
         OnMisfit.TEXT,
         OnForeignTable.SET_ASIDE,
-        isNative,
+        Optional.of(isNative),
         Optional.of(1));
   }
 

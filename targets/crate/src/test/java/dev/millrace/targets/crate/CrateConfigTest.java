@@ -78,7 +78,25 @@ class CrateConfigTest {
                     JsonMode.CANONICAL, new TableName("{database}_{collection}"), true, true),
                 CrateObjects.IGNORED,
                 OnMisfit.DEAD_LETTER,
-                OnForeignTable.SET_ASIDE));
+                OnForeignTable.SET_ASIDE,
+                Optional.of(false),
+                Optional.empty()));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          shards: 1                 |
+          native: false             | false
+          json: relaxed             | false
+          json: plain, native: true | true
+          """)
+  void onlyTheSettingsNativeAndJsonChooseAFormat(String settings, Boolean isNative)
+      throws IOException {
+    assertThat(((CrateTarget) pipeline("url: \"http://h\", " + settings).target()).nativeSetting())
+        .isEqualTo(Optional.ofNullable(isNative));
   }
 
   @ParameterizedTest

@@ -14,7 +14,8 @@ import java.util.Optional;
  * @param renamesForeignTables whether an existing table without the required key is renamed instead
  *     of refused
  * @param keepsMisfitsAsText whether a row stores the part of a rejected document that fits
- * @param isNative whether new tables are native
+ * @param nativeSetting whether new tables are native; empty for the format that the pipeline has
+ *     stored
  * @param shards of each new table; empty for the server's default
  */
 public record CrateSettings(
@@ -25,5 +26,10 @@ public record CrateSettings(
     boolean indexesFields,
     boolean renamesForeignTables,
     boolean keepsMisfitsAsText,
-    boolean isNative,
-    Optional<Integer> shards) {}
+    Optional<Boolean> nativeSetting,
+    Optional<Integer> shards) {
+  /** Only a user's own request lets Millrace convert tables, because that changes their queries. */
+  public boolean asksForNative() {
+    return nativeSetting.orElse(false);
+  }
+}

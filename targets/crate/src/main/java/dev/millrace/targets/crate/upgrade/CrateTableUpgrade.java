@@ -23,6 +23,7 @@ import dev.millrace.targets.crate.values.ColumnForms;
 import dev.millrace.targets.crate.writing.ColumnChange;
 import dev.millrace.targets.crate.writing.CrateStorage;
 import dev.millrace.writer.catalog.TableEntries;
+import dev.millrace.writer.internal.PipelineFormat;
 import dev.millrace.writer.internal.StorageOwners;
 import dev.millrace.writer.storage.Records;
 import dev.millrace.writer.storage.StorageCalls;
@@ -44,6 +45,7 @@ import java.util.stream.Collectors;
  */
 public final class CrateTableUpgrade implements TableUpgrade {
   private final CrateSettings config;
+  private final CrateStorage storage;
   private final CrateClient client;
   private final Records records;
   private Term taken = Term.NONE;
@@ -63,7 +65,7 @@ public final class CrateTableUpgrade implements TableUpgrade {
       CrateSettings config, String pipeline, Map<Namespace, Map<String, ColumnType>> retypes) {
     this.retypes = retypes;
     this.config = config;
-    CrateStorage storage = new CrateStorage(config, SinkContext.of(pipeline));
+    this.storage = new CrateStorage(config, SinkContext.of(pipeline));
     this.client = storage.client();
     this.records = storage.records().orElseThrow();
     this.entries = new TableEntries(records, storage, config.tables().name(), pipeline);
@@ -121,7 +123,7 @@ public final class CrateTableUpgrade implements TableUpgrade {
         new CrateTable(
             client, config.schema(), name, existing.get(), config.tables().softDeletes());
     RowUpgrade upgrade =
-        config.isNative()
+        config.asksForNative()
                 || existing.get().isNative()
                 || existing.get().has(UnfinishedUpgrades.MARK)
             ? new NativeUpgrade(client, table, config.tables().json(), samples.apply(namespace))
@@ -231,6 +233,10 @@ public final class CrateTableUpgrade implements TableUpgrade {
       records.requireTerm(term);
     } else {
       records.takeOver(term);
+      if (config.asksForNative()) {
+        // A later start without the setting must not return to the older format after a drop.
+        PipelineFormat.settle(storage, records, entries.pipeline(), isOwn);
+      }
       taken = term;
     }
   }

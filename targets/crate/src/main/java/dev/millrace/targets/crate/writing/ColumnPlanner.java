@@ -126,7 +126,7 @@ final class ColumnPlanner {
   }
 
   private void explainText(CrateTable table, List<String> path) {
-    if (!config.isNative()) {
+    if (!config.asksForNative()) {
       warnings.warn(
           "text",
           () ->

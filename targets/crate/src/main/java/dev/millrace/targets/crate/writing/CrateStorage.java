@@ -24,6 +24,7 @@ import dev.millrace.writer.storage.RowBatch;
 import dev.millrace.writer.storage.StaleRows;
 import dev.millrace.writer.storage.TableStorage;
 import dev.millrace.writer.storage.UserTables;
+import dev.millrace.writer.storage.internal.NativeStorage;
 import dev.millrace.writer.storage.internal.RemovableStorage;
 import dev.millrace.writer.storage.internal.SharedStorage;
 import java.util.Collection;
@@ -45,7 +46,8 @@ import org.jspecify.annotations.Nullable;
  * A <em>refresh</em> is CrateDB's {@code REFRESH TABLE}, which makes written rows visible to
  * queries.
  */
-public final class CrateStorage implements TableStorage, SharedStorage, RemovableStorage {
+public final class CrateStorage
+    implements TableStorage, SharedStorage, RemovableStorage, NativeStorage {
   private final CrateClient client;
   private final CrateSettings config;
   private final CrateRecords records;
@@ -65,12 +67,16 @@ public final class CrateStorage implements TableStorage, SharedStorage, Removabl
    */
   private final Set<String> doubtful = new HashSet<>();
 
+  /** The format of the tables that this pipeline creates. */
+  private boolean isNative;
+
   /** Creates the storage without connecting. The first request connects. */
   public CrateStorage(CrateSettings config, SinkContext context) {
     this.client = new CrateClient(config, context.watched());
     this.source = context.types();
     this.planner = new ColumnPlanner(client, config, source);
     this.config = config;
+    this.isNative = config.asksForNative();
     this.records = new CrateRecords(client, config.schema(), context.pipeline());
     this.reader = new RowReader(client, config);
   }
@@ -156,8 +162,30 @@ public final class CrateStorage implements TableStorage, SharedStorage, Removabl
     return Optional.of(this);
   }
 
+  @Override
+  public Optional<NativeStorage> formats() {
+    return Optional.of(this);
+  }
+
+  @Override
+  public Optional<Boolean> nativeSetting() {
+    return config.nativeSetting();
+  }
+
+  @Override
+  public Optional<Boolean> isNativeTable(String table) {
+    return TableColumns.of(client.forTable(table), config.schema(), table)
+        .filter(it -> it.has(TableColumns.MISFIT))
+        .map(TableColumns::isNative);
+  }
+
+  @Override
+  public void useFormat(boolean next) {
+    isNative = next;
+  }
+
   /**
-   * Whether a table that fails with this error still has all its rows. It then needs only the
+   * * Whether a table that fails with this error still has all its rows. It then needs only the
    * changes that it has missed, and no new snapshot.
    */
   @Override
@@ -205,10 +233,10 @@ public final class CrateStorage implements TableStorage, SharedStorage, Removabl
   private void prepare(String name, Consumer<CrateTable> reviewOfSuccessor) {
     if (TableColumns.of(client, config.schema(), name).isEmpty()
         && !new ForeignTables(client, config).installSuccessor(name, reviewOfSuccessor)) {
-      new TableCreator(client, config).create(name);
+      new TableCreator(client, config).create(name, isNative);
     }
     CrateTable table = open(name, config.tables().softDeletes());
-    if (config.isNative() && !table.columns().isNative()) {
+    if (config.asksForNative() && !table.columns().isNative()) {
       Warning.of(
               "MR-CRATE-NOT-NATIVE",
               "table {table} keeps its dates and decimals as text, because `native` applies only to new tables",
@@ -228,7 +256,7 @@ public final class CrateStorage implements TableStorage, SharedStorage, Removabl
     if (!columns.canStoreDocuments()) {
       throw new ForeignTables(client, config).refused(name);
     }
-    boolean added = new TableCreator(client, config).complete(name, columns);
+    boolean added = new TableCreator(client, config).complete(name, columns, isNative);
     CrateTable table =
         new CrateTable(
             client.forTable(name),

@@ -18,12 +18,8 @@ final class TableCreator {
     this.config = config;
   }
 
-  void create(String name) {
-    create(
-        name,
-        config.indexesFields() ? "OBJECT(DYNAMIC)" : "OBJECT(IGNORED)",
-        config.isNative(),
-        "");
+  void create(String name, boolean isNative) {
+    create(name, config.indexesFields() ? "OBJECT(DYNAMIC)" : "OBJECT(IGNORED)", isNative, "");
   }
 
   /**
@@ -46,10 +42,14 @@ final class TableCreator {
                     settings));
   }
 
-  /** Adds the columns that Millrace needs, and returns whether any was missing. */
-  boolean complete(String name, TableColumns columns) {
+  /**
+   * Adds the columns that Millrace needs, and returns whether any was missing.
+   *
+   * @param isNative the pipeline's format, which a table without a format takes
+   */
+  boolean complete(String name, TableColumns columns, boolean isNative) {
     boolean added =
-        config.isNative()
+        isNative
             && mayBecomeNative(name, columns)
             && addColumn(columns, name, TableColumns.NATIVE, "BOOLEAN");
     // Add these in the opposite order of CREATE TABLE. That is how CrateUserTables recognizes a
