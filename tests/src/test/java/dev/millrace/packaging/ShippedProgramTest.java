@@ -187,7 +187,8 @@ class ShippedProgramTest {
   void writesToCrateDb() throws IOException {
     try (LiveCrate crate = new LiveCrate()) {
       assertReplicates(
-          "{type: crate, url: '%s', schema: %s}".formatted(LiveCrate.node(), crate.schema()),
+          "{type: crate, url: '%s', schema: %s, native: false}"
+              .formatted(LiveCrate.node(), crate.schema()),
           () -> crate.image(new Namespace(database, "orders")));
     }
   }

@@ -6,15 +6,14 @@ import com.mongodb.MongoNamespace;
 import dev.millrace.harness.Relay;
 import dev.millrace.harness.RelayFixture;
 import dev.millrace.lab.CollectionWorkload;
-import dev.millrace.lab.Comparison;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.Ports;
 import dev.millrace.model.Namespace;
 import dev.millrace.targets.crate.LiveCrate;
 import dev.millrace.targets.crate.NeedsCrate;
 import dev.millrace.testing.SystemTest;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.bson.BsonDocument;
@@ -54,11 +53,10 @@ class CdcRelayTest extends RelayFixture {
   }
 
   private void assertEqual(LiveCrate crate) {
-    Comparison found =
-        Comparison.compare(
-            mongo().client(), database, List.of("data"), List.of(), crate.image(data));
-    assertThat(found.equal()).as("%s", found).isTrue();
-    assertThat(found.documents()).isPositive();
+    assertThat(crate.documents(data).values())
+        .isNotEmpty()
+        .containsExactlyInAnyOrderElementsOf(
+            collection("data").find().map(crate::asHeld).into(new ArrayList<>()));
   }
 
   @Test
@@ -227,7 +225,7 @@ class CdcRelayTest extends RelayFixture {
             "only");
     first.start();
     assertThat(first.awaitExit()).isZero();
-    assertThat(first.said()).containsOnlyOnce("MR-CRATE-NOT-NATIVE");
+    assertThat(first.said()).doesNotContain("MR-CRATE-NOT-NATIVE");
     insert("data", 1, 5);
 
     Relay refused = cdcRelay(crate);

@@ -60,9 +60,7 @@ class CrateShopQuestionsTest extends RelayFixture {
             Map.of("XDG_STATE_HOME", folder.toString()),
             command,
             mongo().uri(database),
-            "crate://%s/%s".formatted(LiveCrate.node().getAuthority(), crate.schema()),
-            "--set",
-            "native=true");
+            "crate://%s/%s".formatted(LiveCrate.node().getAuthority(), crate.schema()));
     assertThat(said.code()).as("%s", said).isZero();
   }
 

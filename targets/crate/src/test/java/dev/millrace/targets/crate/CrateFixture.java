@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.json.JsonMode;
-import dev.millrace.lab.ByValue;
 import dev.millrace.model.Change;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.MillraceException;
@@ -57,15 +56,13 @@ abstract class CrateFixture extends SinkFixture {
 
   @Override
   protected BsonDocument asHeld(BsonDocument document) {
-    return ByValue.of(super.asHeld(document));
+    return crate.asHeld(super.asHeld(document));
   }
 
   /** A fenced sink with these settings, the others as usual. */
   protected final Sink started(CrateObjects objects, OnMisfit onMisfit) {
     CrateTarget usual = crate.config();
-    return fenced(
-        new CrateTarget(
-            usual.nodes(), usual.login(), usual.schema(), usual.tables(), objects, onMisfit));
+    return fenced(crate.config(usual.nodes().getFirst(), usual.tables(), objects, onMisfit));
   }
 
   /** A fenced sink with these settings, the others as usual. */

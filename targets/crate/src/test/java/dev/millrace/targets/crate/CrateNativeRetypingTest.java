@@ -93,13 +93,11 @@ class CrateNativeRetypingTest extends ColumnsFixture {
   }
 
   @Test
-  void aColumnThatAUserHasDeclaredOrBuiltOnKeepsItsType() {
+  void aColumnThatAUserHasDeclaredOrCustomizedKeepsItsType() {
     create("declared BIGINT", "");
     Sink sink = fenced(config(true));
-    write(sink, "{_id: 1, declared: 1, used: NumberLong(1)}");
-    crate.run("DELETE FROM " + table(ORDERS));
-    crate.run("REFRESH TABLE " + table(ORDERS));
-    alter("ADD COLUMN twice BIGINT GENERATED ALWAYS AS data['used'] * 2");
+    write(sink, "{_id: 1, declared: 1}");
+    alter("ADD COLUMN data['used'] BIGINT INDEX OFF");
 
     write(sink, "{_id: 1, declared: 0.5, used: 0.5}");
 

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.AfterEach;
 /** Asks with the expressions that the manual gives. */
 @NeedsCrate
 class CrateQueriesTest extends QueryContractTest {
-  private final LiveCrate crate = new LiveCrate();
+  final LiveCrate crate = new LiveCrate();
 
   @AfterEach
   void dropAll() {
@@ -22,26 +22,15 @@ class CrateQueriesTest extends QueryContractTest {
 
   @Override
   protected String ofNumbers(Namespace collection, String function, String field) {
-    String column = "data['%s']".formatted(field);
-    String decimals = column + "['$numberDecimal']";
-    boolean isBare =
-        crate
-            .query(
-                "SELECT 1 FROM information_schema.columns WHERE table_schema = ? AND column_name = ?",
-                crate.schema(),
-                decimals)
-            .isEmpty();
-    String cast = function.equals("sum") ? "::NUMERIC(38, 2)" : "::DOUBLE";
-    return ask(collection, function, isBare ? column : decimals + cast);
+    return ask(collection, function, "data['%s']".formatted(field));
   }
 
   @Override
   protected long ofDates(Namespace collection, String function, String field) {
-    return Long.parseLong(
-        ask(collection, function, "data['%s']['$date']::TIMESTAMP".formatted(field)));
+    return Long.parseLong(ask(collection, function, "data['%s']".formatted(field)));
   }
 
-  private String ask(Namespace collection, String function, String expression) {
+  String ask(Namespace collection, String function, String expression) {
     String table = crate.quoted(collection.collection());
     crate.run("REFRESH TABLE " + table);
     return String.valueOf(

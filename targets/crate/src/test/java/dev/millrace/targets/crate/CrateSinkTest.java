@@ -2,7 +2,6 @@ package dev.millrace.targets.crate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.lab.ByValue;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
@@ -17,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 @NeedsCrate
 class CrateSinkTest extends SinkContractTest {
-  private final LiveCrate crate = new LiveCrate();
+  final LiveCrate crate = new LiveCrate();
 
   @AfterEach
   void dropAll() {
@@ -84,7 +83,7 @@ class CrateSinkTest extends SinkContractTest {
 
   @Override
   protected BsonDocument asHeld(BsonDocument document) {
-    return ByValue.of(super.asHeld(document));
+    return crate.asHeld(super.asHeld(document));
   }
 
   @Override

@@ -28,6 +28,7 @@ class CrateValuePairsTest extends CrateFixture {
 
   @Test
   void keepsEveryValueInEveryKindOfColumn() {
+    crate.withExtendedJson();
     Sink sink = started();
     deliver(sink, source.insert(ORDERS, FIRST_VALUES));
     List<BsonDocument> later = new ArrayList<>();

@@ -1,11 +1,15 @@
 package dev.millrace.targets.crate;
 
 import com.mongodb.MongoNamespace;
+import dev.millrace.json.BsonJson;
+import dev.millrace.json.JsonBuffer;
+import dev.millrace.json.JsonMode;
 import dev.millrace.lab.ByValue;
 import dev.millrace.lab.SinkImage;
 import dev.millrace.lab.TcpProxy;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.RawValue;
 import dev.millrace.table.TableOptions;
 import dev.millrace.targets.crate.client.CrateClient;
 import dev.millrace.targets.crate.client.Reply;
@@ -13,10 +17,13 @@ import dev.millrace.targets.crate.client.Request;
 import dev.millrace.targets.crate.client.ServerVersion;
 import dev.millrace.targets.crate.tables.CrateTable;
 import dev.millrace.targets.crate.tables.TableColumns;
+import dev.millrace.targets.crate.values.Column;
+import dev.millrace.targets.crate.values.TableForm;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -35,6 +42,7 @@ public final class LiveCrate implements AutoCloseable {
   private final String schema;
   private final TcpProxy proxy = TcpProxy.to(NODE.getHost(), NODE.getPort());
   private final CrateClient person;
+  private Optional<Boolean> nativeSetting = Optional.empty();
 
   /** Makes nothing yet. */
   public LiveCrate() {
@@ -45,6 +53,12 @@ public final class LiveCrate implements AutoCloseable {
   public LiveCrate(String schema) {
     this.schema = schema;
     this.person = new CrateClient(config(NODE, TableOptions.USUAL).settings(), Optional.empty());
+  }
+
+  /** Sets {@code native: false} in the settings that this returns later. */
+  LiveCrate withExtendedJson() {
+    nativeSetting = Optional.of(false);
+    return this;
   }
 
   /** Where the server itself is, without a proxy before it. */
@@ -85,8 +99,39 @@ public final class LiveCrate implements AutoCloseable {
   }
 
   CrateTarget config(URI node, TableOptions tables) {
+    return config(node, tables, CrateObjects.DYNAMIC, OnMisfit.TEXT);
+  }
+
+  CrateTarget config(URI node, TableOptions tables, CrateObjects objects, OnMisfit onMisfit) {
     return new CrateTarget(
-        List.of(node), Optional.empty(), schema, tables, CrateObjects.DYNAMIC, OnMisfit.TEXT);
+        List.of(node),
+        Optional.empty(),
+        schema,
+        tables,
+        objects,
+        onMisfit,
+        OnForeignTable.REFUSE,
+        nativeSetting,
+        Optional.empty());
+  }
+
+  /**
+   * Returns the document as {@link #documents} does. A native table has no wrappers and no nulls.
+   */
+  public BsonDocument asHeld(BsonDocument document) {
+    if (nativeSetting.isPresent()) {
+      return ByValue.of(document);
+    }
+    RawValue bson = RawValue.of(document);
+    JsonBuffer json = new JsonBuffer();
+    BsonJson.document(bson.bytes(), bson.offset(), JsonMode.RELAXED, json);
+    return withoutWrappers(json.toByteArray());
+  }
+
+  private static BsonDocument withoutWrappers(byte[] json) {
+    byte[] bare =
+        new TableForm(Column.NEW, JsonMode.RELAXED, /* isNative= */ true).comparable(json).json();
+    return ByValue.parse(new String(bare, StandardCharsets.UTF_8));
   }
 
   Reply run(String sql, @Nullable Object... parameters) {
@@ -139,22 +184,26 @@ public final class LiveCrate implements AutoCloseable {
   }
 
   /** All documents that live, each from where it is whole. */
-  Map<String, BsonDocument> documents(Namespace namespace) {
+  public Map<String, BsonDocument> documents(Namespace namespace) {
     Optional<String> name = tableOf(namespace);
     if (name.isEmpty()) {
       return Map.of();
     }
     String table = quoted(name.get());
     run("REFRESH TABLE " + table);
-    boolean marking =
-        TableColumns.of(person, schema, name.get()).orElseThrow().has(TableColumns.DELETED_AT);
+    TableColumns columns = TableColumns.of(person, schema, name.get()).orElseThrow();
+    boolean marking = columns.has(TableColumns.DELETED_AT);
     Map<String, BsonDocument> documents = new HashMap<>();
     query(
             "SELECT oid, data, data_misfit FROM %s%s LIMIT 1000000"
                 .formatted(table, marking ? " WHERE deleted_at IS NULL" : ""))
         .forEach(row -> {
-          String whole = row.get(2) == null ? row.get(1) : row.get(2);
-          documents.put(String.valueOf(row.get(0)), ByValue.parse(String.valueOf(whole)));
+          String whole = String.valueOf(row.get(2) == null ? row.get(1) : row.get(2));
+          documents.put(
+              String.valueOf(row.get(0)),
+              columns.isNative()
+                  ? withoutWrappers(whole.getBytes(StandardCharsets.UTF_8))
+                  : ByValue.parse(whole));
         });
     return documents;
   }
