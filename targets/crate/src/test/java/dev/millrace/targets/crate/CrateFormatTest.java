@@ -14,7 +14,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CrateFormatTest extends ColumnsFixture {
   private static final String ORDER = "{_id: 1, at: {$date: 1}}";
 
-  private void dropAndWriteWithoutTheSetting() {
+  /** The commit point shows that the pipeline has run, which a test's sink does not register. */
+private void run(boolean isNative) {
+Sink sink = fenced(config(isNative));
+write(sink, ORDER);
+deliverCopy(sink, CopyStates.copied(ORDERS), new Change.Committed(new CommitPoint(source.time(), true, "", List.of())));
+}
+
+private void dropAndWriteWithoutTheSetting() {
     deliver(fenced(crate.config()), source.drop(ORDERS));
     assertThat(types()).isEmpty();
     write(fenced(crate.config()), ORDER);
@@ -43,8 +50,7 @@ class CrateFormatTest extends ColumnsFixture {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aPipelineWithoutAStoredFormatKeepsThatOfItsTables(boolean isNative) {
-    write(fenced(config(isNative)), ORDER);
-    assertThat(
+    run(isNative); assertThat(
             crate
                 .run(
                     "DELETE FROM %s WHERE id = 'format orders'"
@@ -60,7 +66,7 @@ class CrateFormatTest extends ColumnsFixture {
 
   @Test
   void aConversionOutlastsADrop() {
-    write(fenced(config(false)), ORDER);
+    run(false);
 
     assertThat(upgrade(config(true))).isOne();
     dropAndWriteWithoutTheSetting();
