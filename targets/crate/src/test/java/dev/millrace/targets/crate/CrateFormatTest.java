@@ -2,7 +2,11 @@ package dev.millrace.targets.crate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.model.Change;
+import dev.millrace.model.CommitPoint;
+import dev.millrace.sink.Sink;
 import dev.millrace.table.TableUpgrade;
+import dev.millrace.testing.CopyStates;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
@@ -15,13 +19,16 @@ class CrateFormatTest extends ColumnsFixture {
   private static final String ORDER = "{_id: 1, at: {$date: 1}}";
 
   /** The commit point shows that the pipeline has run, which a test's sink does not register. */
-private void run(boolean isNative) {
-Sink sink = fenced(config(isNative));
-write(sink, ORDER);
-deliverCopy(sink, CopyStates.copied(ORDERS), new Change.Committed(new CommitPoint(source.time(), true, "", List.of())));
-}
+  private void run(boolean isNative) {
+    Sink sink = fenced(config(isNative));
+    write(sink, ORDER);
+    deliverCopy(
+        sink,
+        CopyStates.copied(ORDERS),
+        new Change.Committed(new CommitPoint(source.time(), true, "", List.of())));
+  }
 
-private void dropAndWriteWithoutTheSetting() {
+  private void dropAndWriteWithoutTheSetting() {
     deliver(fenced(crate.config()), source.drop(ORDERS));
     assertThat(types()).isEmpty();
     write(fenced(crate.config()), ORDER);
@@ -50,7 +57,8 @@ private void dropAndWriteWithoutTheSetting() {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aPipelineWithoutAStoredFormatKeepsThatOfItsTables(boolean isNative) {
-    run(isNative); assertThat(
+    run(isNative);
+    assertThat(
             crate
                 .run(
                     "DELETE FROM %s WHERE id = 'format orders'"

@@ -87,7 +87,8 @@ class CrateMisfitTest extends CrateFixture {
   }
 
   @Test
-  void continuesWhenATableHasItsMaximumNumberOfColumns() { crate.withExtendedJson();
+  void continuesWhenATableHasItsMaximumNumberOfColumns() {
+    crate.withExtendedJson();
     crate.run(
         "CREATE TABLE %s (oid TEXT PRIMARY KEY, data OBJECT(DYNAMIC)) WITH (\"mapping.total_fields.limit\" = 10)"
             .formatted(crate.quoted("orders")));
@@ -108,7 +109,8 @@ class CrateMisfitTest extends CrateFixture {
   }
 
   @Test
-  void storesValuesThatTheServerRejectsOnlyAsText() { crate.withExtendedJson();
+  void storesValuesThatTheServerRejectsOnlyAsText() {
+    crate.withExtendedJson();
     crate.run(
         "CREATE TABLE %s (oid TEXT PRIMARY KEY, data OBJECT(DYNAMIC) AS (n BIGINT CHECK (data['n'] < 100), at TIMESTAMP)) CLUSTERED INTO 1 SHARDS"
             .formatted(crate.quoted("orders")));
@@ -192,7 +194,8 @@ class CrateMisfitTest extends CrateFixture {
   }
 
   @Test
-  void acceptsEveryDocumentInAnIgnoredObject() { crate.withExtendedJson();
+  void acceptsEveryDocumentInAnIgnoredObject() {
+    crate.withExtendedJson();
     Sink sink = started(CrateObjects.IGNORED, OnMisfit.STOP);
     BsonDocument[] documents = {
       json("{_id: 1, n: 1, 'a.b': 1, '\ud83d\ude80': 1}"),
