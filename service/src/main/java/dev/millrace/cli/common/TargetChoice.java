@@ -101,7 +101,8 @@ record TargetChoice(TargetType type, TargetAddress address) {
   String identity() {
     Map<String, String> place = new TreeMap<>(address.settings());
     place.keySet().removeIf(key -> key.equals("user") || Addresses.isNameOfSecret(key));
-    // The format of new tables does not make another target, so a copy continues with either.
+    place.keySet().removeAll(type.recommendedFlags());
+    // A copy must find its position again after the format of new tables was set or unset.
     place.remove("native");
     place.replaceAll((key, value) -> value.replaceAll("(?<=://)[^/]*@|/$", ""));
     return type.name() + place;

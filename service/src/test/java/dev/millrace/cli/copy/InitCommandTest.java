@@ -239,13 +239,9 @@ class InitCommandTest {
   }
 
   @Test
-  void namesARecommendedSettingAndTheOptionThatContinuesACopy() throws IOException {
-    assertThat(init(SOURCE, "crate://127.0.0.1:1").out())
-        .contains("`native: true`", "--set native=false");
-    Files.delete(file());
-
-    assertThat(init(SOURCE, "crate://127.0.0.1:1", "--set", "native=false").out())
-        .doesNotContain("native");
+  void crateDbNeedsNoSettingForItsFormat() throws IOException {
+    assertThat(init(SOURCE, "crate://127.0.0.1:1").out()).doesNotContain("native");
+    assertThat(file()).content().doesNotContain("native");
   }
 
   @Test
