@@ -79,8 +79,7 @@ public record DocumentRules(PrivateFields privateFields, Subset subset, boolean 
   public boolean testsAlteredField(Namespace collection, BsonDocument filter) {
     return filter.entrySet().stream()
         .anyMatch(it ->
-            it.getKey().startsWith("$") && it.getValue() instanceof BsonArray clauses
-                ? clauses.stream().anyMatch(one -> testsAlteredField(collection, one.asDocument()))
+            (it.getKey().startsWith("$") && it.getValue() instanceof BsonArray clauses) ? clauses.stream().anyMatch(one -> testsAlteredField(collection, one.asDocument()))
                 : isAltered(collection, it.getKey()));
   }
 

@@ -186,7 +186,7 @@ public final class DefinitionFollower implements AutoCloseable {
         if (!asked.isEmpty() && !closed && !lockedOut) {
           FollowedDefinitions.Report result = result();
           asked.forEach(it -> it.complete(result));
-          requests.removeAll(asked);
+          requests.removeIf(CompletableFuture::isDone);
         }
         long pause =
             Math.clamp(
