@@ -21,6 +21,10 @@ import org.junit.jupiter.api.Test;
 
 /** The columns that values get, and how {@code tables upgrade} changes them. */
 class CrateColumnsTest extends ColumnsFixture {
+  CrateColumnsTest() {
+    crate.withExtendedJson();
+  }
+
   /** Stops after so many steps, and returns the number of tables that needed the upgrade. */
   private int upgrade(CrateTarget config, boolean retypes, int steps) {
     Map<String, ColumnType> types =

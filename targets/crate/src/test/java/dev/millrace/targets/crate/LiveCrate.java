@@ -131,7 +131,8 @@ public final class LiveCrate implements AutoCloseable {
   private static BsonDocument withoutWrappers(byte[] json) {
     byte[] bare =
         new TableForm(Column.NEW, JsonMode.RELAXED, /* isNative= */ true).comparable(json).json();
-    return ByValue.parse(new String(bare, StandardCharsets.UTF_8));
+    // A NUMERIC pads integers with zeros, and the driver would round them to doubles.
+    return ByValue.parse(new String(bare, StandardCharsets.UTF_8).replaceAll("\\.0{18}\\b", ""));
   }
 
   Reply run(String sql, @Nullable Object... parameters) {
@@ -195,8 +196,11 @@ public final class LiveCrate implements AutoCloseable {
     boolean marking = columns.has(TableColumns.DELETED_AT);
     Map<String, BsonDocument> documents = new HashMap<>();
     query(
-            "SELECT oid, data, data_misfit FROM %s%s LIMIT 1000000"
-                .formatted(table, marking ? " WHERE deleted_at IS NULL" : ""))
+            "SELECT oid, %s, data_misfit FROM %s%s LIMIT 1000000"
+                .formatted(
+                    columns.isNative() ? "CAST(data AS TEXT)" : "data",
+                    table,
+                    marking ? " WHERE deleted_at IS NULL" : ""))
         .forEach(row -> {
           String whole = String.valueOf(row.get(2) == null ? row.get(1) : row.get(2));
           documents.put(
