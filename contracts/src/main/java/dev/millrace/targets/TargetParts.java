@@ -116,13 +116,6 @@ public final class TargetParts {
     List<Finding> check(Trial trial, DeclaredTypes types);
   }
 
-  /** Advises on settings before the first run of {@code millrace copy}. */
-  @FunctionalInterface
-  public interface SettingAdvice {
-    /** Names a setting that would suit these collections better. It must not contact the target. */
-    Optional<String> suggest(List<Namespace> collections, DeclaredTypes source);
-  }
-
   /**
    * Finds data that the pipeline did not write, and would replace or delete. A target with {@link
    * Owners} needs no such part.
@@ -247,14 +240,6 @@ public final class TargetParts {
 
   public TargetParts withColumns(Columns part) {
     return new TargetParts(parts.with(Columns.class, part));
-  }
-
-  public Optional<SettingAdvice> settingAdvice() {
-    return parts.find(SettingAdvice.class);
-  }
-
-  public TargetParts withSettingAdvice(SettingAdvice part) {
-    return new TargetParts(parts.with(SettingAdvice.class, part));
   }
 
   public Optional<ForeignData> foreignData() {

@@ -26,7 +26,6 @@ import dev.millrace.owner.OwnerMessages;
 import dev.millrace.sink.internal.KeptRows;
 import dev.millrace.source.PrivateFields.Field;
 import dev.millrace.table.DeclaredTypes;
-import dev.millrace.targets.TargetParts;
 import dev.millrace.views.ViewOpener;
 import dev.millrace.wiring.Checks;
 import dev.millrace.wiring.OwnerCheck;
@@ -220,23 +219,10 @@ final class CopyCheck {
                 findings.stream()
                     .filter(
                         it -> it.level() == Finding.Level.WARNING && !NOT_SHOWN.contains(it.code()))
-                    .map(it -> Warning.from(it).line()),
-                suggestion(before, collections).map(Remark::plain).stream())
+                    .map(it -> Warning.from(it).line()))
             .flatMap(lines -> lines)
             .toList(),
         findings.stream().anyMatch(it -> it.code().equals("MR-SCAN")));
-  }
-
-  /** Before the first copy, asks the target for a setting that would suit the data better. */
-  private Optional<String> suggestion(CopyState before, Set<Namespace> collections) {
-    TargetParts.SettingAdvice advice = pipeline.target().parts().settingAdvice().orElse(null);
-    if (before.active() || advice == null) {
-      return Optional.empty();
-    }
-    try (DeclaredTypes samples = wiring.schemaTypes(pipeline)) {
-      return advice.suggest(
-          collections.stream().sorted().limit(TRIED_COLLECTIONS).toList(), samples);
-    }
   }
 
   /**

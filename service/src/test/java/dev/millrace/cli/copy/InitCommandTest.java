@@ -55,6 +55,14 @@ class InitCommandTest {
   }
 
   @Test
+  void aSearchIndexNeedsNoSettingForItsFormat() throws IOException {
+    written(SOURCE, "opensearch://127.0.0.1:1");
+    assertThat(file()).content().doesNotContain("native");
+    written(SOURCE, "opensearch://127.0.0.1:1", "--set", "native=false");
+    assertThat(file()).content().contains("native: \"false\"");
+  }
+
+  @Test
   void everyTargetIsSelectedByItsExample() throws IOException {
     for (TargetType type : TargetTypes.all()) {
       if (type.getClass().getPackageName().startsWith("dev.millrace.targets.")) {
@@ -228,14 +236,6 @@ class InitCommandTest {
     assertThat(init(SOURCE, target, "--collections", collection, "--views=open").err())
         .contains(why);
     assertThat(file()).doesNotExist();
-  }
-
-  @Test
-  void turnsOnRecommendedSettingsUnlessTheUserHasSetThem() throws IOException {
-    written(SOURCE, "opensearch://127.0.0.1:1");
-    assertThat(file()).content().contains("native: true");
-    written(SOURCE, "opensearch://127.0.0.1:1", "--set", "native=false");
-    assertThat(file()).content().contains("native: \"false\"");
   }
 
   @Test

@@ -12,9 +12,7 @@ import dev.millrace.model.LastingSetting;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
-import dev.millrace.model.RawValue;
 import dev.millrace.owner.OwnedTables;
-import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.TableName;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.internal.rules.RowSettings;
@@ -32,9 +30,6 @@ import dev.millrace.targets.opensearch.index.Index;
 import dev.millrace.targets.opensearch.index.IndexNames;
 import dev.millrace.targets.opensearch.index.IndexRebuild;
 import dev.millrace.targets.opensearch.index.Indexes;
-import dev.millrace.targets.opensearch.index.NativeIds;
-import dev.millrace.targets.opensearch.mapping.FieldSurvey;
-import dev.millrace.targets.opensearch.mapping.MappingPlan;
 import dev.millrace.targets.opensearch.writing.SearchPositions;
 import dev.millrace.targets.opensearch.writing.SearchStorage;
 import dev.millrace.writer.TableTarget;
@@ -47,12 +42,20 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** The indexes with one prefix in a cluster of OpenSearch or Elasticsearch. */
+/**
+ * The indexes with one prefix in a cluster of OpenSearch or Elasticsearch.
+ *
+ * @param nativeSetting empty if {@link PipelineFormat} chooses the format of new indexes
+ */
 public record SearchTarget(
-    Cluster cluster, IndexNames names, DocumentIds ids, TableOptions tables, boolean isNative)
+    Cluster cluster,
+    IndexNames names,
+    DocumentIds ids,
+    TableOptions tables,
+    Optional<Boolean> nativeSetting)
     implements TableTarget {
   public SearchTarget(Cluster cluster, IndexNames names, DocumentIds ids, TableOptions tables) {
-    this(cluster, names, ids, tables, false);
+    this(cluster, names, ids, tables, Optional.empty());
   }
 
   /** A target with default settings. */
@@ -80,7 +83,7 @@ public record SearchTarget(
 
   @Override
   public SearchStorage openStorage(SinkContext context) {
-    return new SearchStorage(cluster, names, ids, isNative, context);
+    return new SearchStorage(cluster, names, ids, nativeSetting, context);
   }
 
   /** Checks the login, and that the existing indexes can hold their collections. */
@@ -121,32 +124,6 @@ public record SearchTarget(
     }
   }
 
-  private Optional<String> suggestSetting(List<Namespace> collections, DeclaredTypes source) {
-    if (isNative || ids.equals(DocumentIds.MONSTACHE)) {
-      return Optional.empty();
-    }
-    return collections.stream()
-        .flatMap(name ->
-            gainOfNative(name, source)
-                .map(gain ->
-                    "With --set native=true, %s would get %s. The setting applies to new indexes: to use it later, delete the index and copy again."
-                        .formatted(name, gain))
-                .stream())
-        .findFirst();
-  }
-
-  private static Optional<String> gainOfNative(Namespace collection, DeclaredTypes source) {
-    List<RawValue> sample = source.sample(collection);
-    List<String> keys = NativeIds.keysOf(sample);
-    NativeIds chosen = NativeIds.chosenFor(keys);
-    if (keys.stream().anyMatch(key -> !chosen.of(key).equals(key))) {
-      return Optional.of("hits whose _id is the application's own, without quotes or braces");
-    }
-    FieldSurvey survey = new FieldSurvey();
-    sample.forEach(survey::addSample);
-    return MappingPlan.gainOfNative(survey, path -> source.geoPaths(collection).contains(path));
-  }
-
   private AdoptingStore positions(String pipeline) {
     return new SearchPositions(openStorage(pipeline).indexes(), names.state(), pipeline);
   }
@@ -170,6 +147,7 @@ public record SearchTarget(
                       "%s has no index in %s. Name a collection or view that `millrace status` lists"
                           .formatted(collection, cluster.name())));
       view.refuseForeign(collection);
+      boolean isNative = view.createsNativeIndexes(collection::equals);
       return new IndexRebuild(openStorage(pipeline).indexes(), name, isNative);
     }
   }
@@ -196,7 +174,6 @@ public record SearchTarget(
         .withPositionKeeper(this::positions)
         .withOwners(this::openTables)
         .withRebuilds(this::rebuild)
-        .withSettingAdvice(this::suggestSetting)
         .withNameMapping(this::unusedMappings);
   }
 

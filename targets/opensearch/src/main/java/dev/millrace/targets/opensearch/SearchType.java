@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** The target type {@code opensearch}, also called {@code elasticsearch}, and its settings. */
 public final class SearchType implements TargetType {
@@ -97,8 +96,8 @@ public final class SearchType implements TargetType {
   private static final Setting<Boolean> NATIVE =
       Setting.truth(
               "native",
-              "`true` gives new indexes the application's ids, short keywords, points and vectors.")
-          .orElse(false);
+              "whether new indexes get [the application's ids, points and vectors](targets/opensearch/README.md#native-indexes).")
+          .defaultsTo("the pipeline's stored format; true for a new one; false with `monstache`");
 
   private record Tls(Optional<Path> authority, Optional<String> serverName) {
     static final Tls USUAL = new Tls(Optional.empty(), Optional.empty());
@@ -151,11 +150,6 @@ public final class SearchType implements TargetType {
   }
 
   @Override
-  public Set<String> recommendedFlags() {
-    return Set.of(NATIVE.key());
-  }
-
-  @Override
   public Target configure(Settings settings, TargetContext pipeline) {
     List<SearchUrl> urls = settings.get(URL);
     Tls tls = settings.find(TLS).orElse(Tls.USUAL);
@@ -177,7 +171,7 @@ public final class SearchType implements TargetType {
             settings.get(TableOptions.KEEP_ON_DROP),
             false,
             settings.get(MisfitPolicy.SETTING)),
-        settings.get(NATIVE));
+        settings.find(NATIVE));
   }
 
   private static void check(SearchUrl url, Tls tls, Settings settings) {

@@ -13,6 +13,7 @@ import dev.millrace.model.RawValue;
 import dev.millrace.owner.OwnerMessages;
 import dev.millrace.owner.Owners;
 import dev.millrace.owner.Writer;
+import dev.millrace.source.PrivateFields;
 import dev.millrace.table.MissingValues;
 import dev.millrace.targets.opensearch.client.Json;
 import dev.millrace.targets.opensearch.index.DerivedVectors;
@@ -23,6 +24,7 @@ import dev.millrace.targets.opensearch.mapping.Mapping;
 import dev.millrace.targets.opensearch.mapping.StoredDocument;
 import dev.millrace.targets.opensearch.writing.SearchStorage;
 import dev.millrace.writer.StorageView;
+import dev.millrace.writer.internal.PipelineFormat;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -41,7 +43,7 @@ import java.util.stream.Stream;
 final class SearchView extends StorageView {
   private final SearchStorage storage;
   private final IndexNames names;
-  private final boolean isNative;
+  private final String pipeline;
   private final Map<Namespace, Optional<Mapping>> mappings = new HashMap<>();
   private final Map<Namespace, Boolean> usesHashes = new HashMap<>();
 
@@ -52,7 +54,7 @@ final class SearchView extends StorageView {
     super(target, storage, pipeline);
     this.storage = storage;
     this.names = target.names();
-    this.isNative = target.isNative();
+    this.pipeline = pipeline;
   }
 
   /** The name that users search. */
@@ -74,6 +76,10 @@ final class SearchView extends StorageView {
           "the index of %s belongs to %s. Run the command for that pipeline, or first take the index over with --overwrite"
               .formatted(collection, OwnerMessages.described(others)));
     }
+  }
+
+  boolean createsNativeIndexes(Predicate<Namespace> replicates) {
+    return PipelineFormat.isNative(storage, pipeline, replicates);
   }
 
   private boolean usesHashes(Namespace collection) {
@@ -164,12 +170,15 @@ final class SearchView extends StorageView {
   @Override
   public List<Remark> remarksOn(Predicate<Namespace> collections) {
     List<Remark> lines = new ArrayList<>();
+    boolean isNative = createsNativeIndexes(collections);
     for (Namespace name : collections().stream().filter(collections).toList()) {
       List<Index> found = index(name).toList();
-      if (isNative && !found.stream().allMatch(Index::isNative)) {
+      if (isNative
+          && !PrivateFields.isTemporary(name)
+          && !found.stream().allMatch(Index::isNative)) {
         lines.add(
             Remark.of(
-                "{collection}: its index is older than `sink.native`, and keeps its ids and types until a rebuild with --fresh",
+                "{collection}: its index is not native, and keeps its ids and types until a rebuild with --fresh",
                 name));
       }
       found.stream()

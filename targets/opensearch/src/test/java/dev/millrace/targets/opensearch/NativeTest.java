@@ -6,10 +6,12 @@ import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.Filters;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.SearchServer.Product;
-import dev.millrace.model.RawValue;
+import dev.millrace.targets.opensearch.index.DocumentIds;
+import dev.millrace.testing.Guards;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.bson.BinaryVector;
@@ -20,15 +22,19 @@ import org.bson.BsonInt32;
 import org.bson.BsonString;
 import org.bson.Document;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @OnBothServers
 class NativeTest extends SearchFixture {
   private static final String ID = "00112233-4455-6677-8899-aabbccddeeff";
   private static final String NEAR = "{geo_distance: {distance: '1km', place: [13, 52]}}";
 
+  private static final String PROSE = "a few words ".repeat(30);
+  private static final String ADDRESS = "https://shop.example/?a=" + "1".repeat(300);
+
   NativeTest(Product product) {
     super(product);
-    setNative(true);
   }
 
   @Test
@@ -48,7 +54,7 @@ class NativeTest extends SearchFixture {
 
   @Test
   void changesAnExistingIndexOnlyInAFreshRebuild() {
-    String document = "{_id: '7', name: 'a'}";
+    String document = "{_id: '7', name: '%s'}".formatted(PROSE);
     setNative(false);
     insert("{_id: '7'}");
     setNative(true);
@@ -169,23 +175,69 @@ class NativeTest extends SearchFixture {
   }
 
   @Test
-  void suggestsTheSettingOnlyIfItWouldChangeSomething() {
-    setNative(false);
-    for (String fields :
-        List.of(
-            "_id: '7'", "text: '%0257d'".formatted(1), "place: [1, 2]", "_id: 7, size: [1, 2]")) {
-      sample.clear();
-      sample.add(RawValue.of(BsonDocument.parse("{" + fields + "}")));
-      assertThat(
-              target
-                  .parts()
-                  .settingAdvice()
-                  .orElseThrow()
-                  .suggest(List.of(ORDERS), types)
-                  .isEmpty())
-          .as(fields)
-          .isEqualTo(fields.contains("size"));
-    }
+  void findsLongTextExactlyUnlessItsFieldIsProse() {
+    insert(
+        "{_id: 1, url: 'a', street: 'b', text: '%s', chinese: '%s'}"
+            .formatted(PROSE, "水".repeat(300)));
+    insert("{_id: 2, url: '%s', street: '%s', text: '%2$s'}".formatted(ADDRESS, PROSE));
+
+    assertThat(findExactly("url", ADDRESS)).containsExactly("2");
+    assertThat(findExactly("street", PROSE)).containsExactly("2");
+    assertThat(List.of("text", "chinese"))
+        .map(it -> live.fields("orders").path(it).at("/fields/keyword/ignore_above").asInt())
+        .containsOnly(256);
+    assertThat(named()).isEmpty();
+  }
+
+  @Test
+  void countsAnAddressThatItsKeywordLacksUntilARebuildHasRoomForIt() {
+    String[] documents = {
+      "{_id: 1, url: 'a', text: '%s'}".formatted(PROSE),
+      "{_id: 2, url: '%s', text: '%s'}".formatted(ADDRESS.repeat(30), PROSE.repeat(30)),
+      "{_id: 3, url: 'b', text: '%s'}".formatted(ADDRESS)
+    };
+    Stream.of(documents).forEach(this::insert);
+    assertThat(named()).isEqualTo(Map.of("url", 1L, "text", 1L));
+
+    assertThat(rebuild(false, documents))
+        .singleElement()
+        .asString()
+        .matches("field text .*256.*8191.*");
+
+    assertThat(findExactly("text", ADDRESS)).containsExactly("3");
+    assertThat(named()).containsOnlyKeys("url");
+  }
+
+  private List<String> findExactly(String field, String text) {
+    return live.find("orders", "{term: {'%s.keyword': '%s'}}".formatted(field, text));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void keepsThePipelinesFormatWithoutTheSetting(boolean isNative) {
+    String document = "{_id: '7'}";
+    String id = isNative ? "7" : "\"7\"";
+    setNative(isNative);
+    start(Optional.empty());
+    Guards.register(sink);
+    insert(document);
+    unsetNative();
+
+    deliver(source.drop(ORDERS));
+    assertThat(live.call("GET ~*")).isEmpty();
+    start(Optional.empty());
+    insert(document);
+    assertThat(rebuild(true, document)).isEmpty();
+
+    assertThat(live.ids("orders")).containsExactly(id);
+  }
+
+  @Test
+  void givesTheUsersOfMonstacheNoNativeIndex() {
+    target = live.target(live.node(), DocumentIds.MONSTACHE);
+    insert("{_id: '7', place: [13, 52]}");
+
+    assertThat(format()).isOne();
   }
 
   /** Earlier versions would write other ids. They refuse an index whose format is above 1. */

@@ -78,7 +78,12 @@ abstract class SearchFixture {
 
   void setNative(boolean isNative) {
     target =
-        new SearchTarget(target.cluster(), target.names(), target.ids(), target.tables(), isNative);
+        new SearchTarget(
+            target.cluster(), target.names(), target.ids(), target.tables(), Optional.of(isNative));
+  }
+
+  void unsetNative() {
+    target = new SearchTarget(target.cluster(), target.names(), target.ids(), target.tables());
   }
 
   /** Rebuilds the index without a file, and returns the changes that the command prints. */

@@ -73,6 +73,11 @@ public record Index(String name, ObjectNode aliases, ObjectNode mappings, Object
     return notes().has(NATIVE) || nativeIds().isPresent();
   }
 
+  /** Whether it is native, or Millrace has written to it in the other format. */
+  public boolean hasFormat() {
+    return isNative() || mappings.path("properties").has(StoredDocument.OWN);
+  }
+
   /** Whether it is native, and has yet to choose the ids of its documents. */
   public boolean awaitsIds() {
     return notes().has(NATIVE) && nativeIds().isEmpty();

@@ -21,7 +21,7 @@ import tools.jackson.databind.node.ObjectNode;
  * NAME-Next} and keeps the state in its notes, so the command and the pipeline can each be killed.
  *
  * @param name the index or alias that users search
- * @param isNative the setting, which only a fresh rebuild applies
+ * @param isNative the pipeline's format, which only a fresh rebuild applies
  */
 public record IndexRebuild(Indexes indexes, String name, boolean isNative) implements Rebuild {
   public static final String FAILED = "MR-SEARCH-REBUILD";

@@ -166,7 +166,7 @@ public record Indexes(SearchClient client) {
 
   /** Makes an index native, unless Millrace has written to it before. */
   public Index makeNativeIfNew(Index index) {
-    if (index.isNative() || index.mappings().path("properties").has(StoredDocument.OWN)) {
+    if (index.hasFormat()) {
       return index;
     }
     note(

@@ -231,6 +231,18 @@ final class Field {
         : Fit.INDEXED;
   }
 
+  /**
+   * Whether the value is no prose, and too long for the {@code NAME.keyword} of Millrace's field.
+   */
+  boolean escapesExactSearch(Value value) {
+    return isOwn
+        && value instanceof Value.Text(String text)
+        && text.length() > FieldType.SHORT_KEYWORD_CHARACTERS
+        && type.equals("text")
+        && text.length() > definition.path("fields").path("keyword").path("ignore_above").asInt()
+        && !Prose.isLong(text);
+  }
+
   private Fit fitDate(Value value, boolean mayBeConverted) {
     if (definition.has("format") || value.asText().filter(Field::isDate).isPresent()) {
       return Fit.INDEXED;

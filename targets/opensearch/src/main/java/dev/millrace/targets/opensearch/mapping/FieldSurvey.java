@@ -42,7 +42,10 @@ public final class FieldSurvey {
   private boolean hasLongs;
   private boolean mayBeText;
   private boolean mayBeBsonDate;
-  private boolean hasLongText;
+  private int longProse;
+
+  /** Whether a text that is no prose needs a long keyword. */
+  private boolean hasLongTerm;
 
   /** Whether this object stands for the beginning of a name with dots. */
   private boolean isPartOfName;
@@ -101,7 +104,13 @@ public final class FieldSurvey {
         mayBeText |= bson.isString() || !hasBsonTypes;
         mayBeBsonDate |=
             bson.isDateTime() || (!hasBsonTypes && text.length() == BSON_DATE_CHARACTERS);
-        hasLongText |= bson.isString() && text.length() > FieldType.NATIVE_KEYWORD_CHARACTERS;
+        if (Prose.isLong(text)) {
+          longProse++;
+        } else {
+          hasLongTerm |=
+              text.length() > FieldType.SHORT_KEYWORD_CHARACTERS
+                  && text.length() <= FieldType.MAX_TERM_CHARACTERS;
+        }
       }
       case Value.Literal it -> {
         if (!it.equals(Value.Literal.NULL)) {
@@ -159,8 +168,9 @@ public final class FieldSurvey {
     return mayBeBsonDate;
   }
 
-  boolean hasLongText() {
-    return hasLongText;
+  /** Whether most values are long prose, and no other value needs a long keyword. */
+  boolean isProse() {
+    return longProse > count / 2 && !hasLongTerm;
   }
 
   /**
@@ -187,6 +197,8 @@ public final class FieldSurvey {
     count += other.count;
     hasFractions |= other.hasFractions;
     hasLongs |= other.hasLongs;
+    longProse += other.longProse;
+    hasLongTerm |= other.hasLongTerm;
     mayBeText |= other.mayBeText;
     mayBeBsonDate |= other.mayBeBsonDate;
     isPartOfName |= other.isPartOfName;

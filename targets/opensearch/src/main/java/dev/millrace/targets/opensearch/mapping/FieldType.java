@@ -1,6 +1,8 @@
 package dev.millrace.targets.opensearch.mapping;
 
 import dev.millrace.targets.opensearch.client.Json;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -32,7 +34,7 @@ public enum FieldType {
   static final int MAX_TERM_CHARACTERS = MAX_TERM_BYTES / 4;
 
   /** The limit that the servers give to their own keywords. */
-  static final int NATIVE_KEYWORD_CHARACTERS = 256;
+  static final int SHORT_KEYWORD_CHARACTERS = 256;
 
   private final String format;
 
@@ -45,17 +47,30 @@ public enum FieldType {
   }
 
   /**
+   * @param isShort whether keywords leave out long text
    * @param isQueriedAsText whether users expect the values in {@code NAME.keyword}, whatever they
    *     look like
    */
-  ObjectNode definition(boolean isNative, boolean isQueriedAsText) {
-    int longest = isNative || this == BINARY ? NATIVE_KEYWORD_CHARACTERS : MAX_TERM_CHARACTERS;
+  ObjectNode definition(boolean isShort, boolean isQueriedAsText) {
+    int longest = isShort || this == BINARY ? SHORT_KEYWORD_CHARACTERS : MAX_TERM_CHARACTERS;
     ObjectNode definition = Json.of(format, longest);
     if (isQueriedAsText && (this == DATE || this == KEYWORD || this == BINARY)) {
       definition.putObject("fields").set("keyword", Json.of(KEYWORD.format, longest));
     }
     // With the servers' own limit, only the mark tells these definitions from a user's.
-    return isNative && (this == TEXT || this == KEYWORD) ? marked(definition) : definition;
+    return isShort && (this == TEXT || this == KEYWORD) ? marked(definition) : definition;
+  }
+
+  /** Returns the same definition with keywords for long text, if this one has short keywords. */
+  static Optional<ObjectNode> withLongKeywords(JsonNode definition) {
+    for (FieldType type : List.of(TEXT, KEYWORD, DATE)) {
+      for (boolean isQueriedAsText : List.of(false, true)) {
+        if (type.definition(true, isQueriedAsText).equals(definition)) {
+          return Optional.of(type.definition(false, isQueriedAsText));
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   static ObjectNode marked(ObjectNode definition) {
@@ -81,7 +96,7 @@ public enum FieldType {
           Json.of("{'type': 'float'}"),
           Json.of("{'type': 'date'}"),
           Json.of("{'type': 'boolean'}"),
-          Json.of(TEXT.format, NATIVE_KEYWORD_CHARACTERS));
+          Json.of(TEXT.format, SHORT_KEYWORD_CHARACTERS));
 
   /** Whether Millrace or the server can have chosen this definition without a user. */
   static boolean isAutomatic(JsonNode definition) {

@@ -357,7 +357,10 @@ public final class FittedDocument {
         return Fit.REJECTED;
       }
     }
-    return field.fit(value, mapping.hasIngestPipeline());
+    Fit fit = field.fit(value, mapping.hasIngestPipeline());
+    return fit == Fit.INDEXED && mapping.isNative && field.escapesExactSearch(value)
+        ? Fit.MISSED
+        : fit;
   }
 
   /**

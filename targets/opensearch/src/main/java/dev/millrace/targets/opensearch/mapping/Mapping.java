@@ -25,6 +25,7 @@ public final class Mapping {
 
   final Field root;
   final int maxDepth;
+  final boolean isNative;
 
   /** How many further fields the index can have. */
   final int room;
@@ -57,6 +58,7 @@ public final class Mapping {
         isOwn
             ? new Field(mappings.deepCopy().without("dynamic"), Field.NewFields.MILLRACE)
             : new Field(mappings, Field.NewFields.MILLRACE_OR_SERVER);
+    this.isNative = isNative;
     readsDotsAsSteps = !isOwn;
     detectsDates = mappings.path("date_detection").asBoolean(true);
     templates = mappings.path("dynamic_templates");

@@ -1,5 +1,6 @@
 package dev.millrace.targets.opensearch.mapping;
 
+import dev.millrace.targets.opensearch.client.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,7 +18,7 @@ public final class MappingChanges {
   /**
    * Removes the definitions that lack values, so that a new sample chooses them again. A wider
    * number type holds the old values too. Any other type gives way only if at least half of its
-   * documents do not fit.
+   * documents do not fit. Otherwise, a short keyword becomes a long one.
    *
    * @param mappings a copy of the live index's, which this changes
    * @param missed the numbers of documents, by the names in {@code _millrace.lacks}
@@ -31,21 +32,28 @@ public final class MappingChanges {
     for (Mapping.Entry entry : live.entries().filter(Mapping.Entry::isReplaceable).toList()) {
       String shown = Mapping.shown(entry.path());
       missed.forEach((name, count) -> {
-        if (live.mappedName(name).equals(shown)
-            && (entry.field().isNumber()
-                || count >= fitting.applyAsLong(String.join(".", entry.path()), name))) {
-          remove(mappings, entry.path());
+        if (!live.mappedName(name).equals(shown)) {
+          return;
+        }
+        ObjectNode siblings = siblings(mappings, entry.path());
+        if (entry.field().isNumber()
+            || count >= fitting.applyAsLong(String.join(".", entry.path()), name)) {
+          siblings.remove(entry.path().getLast());
+        } else {
+          FieldType.withLongKeywords(siblings.path(entry.path().getLast()))
+              .ifPresent(it -> siblings.set(entry.path().getLast(), it));
         }
       });
     }
   }
 
-  private static void remove(JsonNode object, List<String> path) {
+  /** The {@code properties} that define a field; a detached object if its parent was removed. */
+  private static ObjectNode siblings(JsonNode object, List<String> path) {
+    JsonNode fields = object.path("properties");
     if (path.size() > 1) {
-      remove(object.path("properties").path(path.getFirst()), path.subList(1, path.size()));
-    } else if (object.get("properties") instanceof ObjectNode fields) {
-      fields.remove(path.getFirst());
+      return siblings(fields.path(path.getFirst()), path.subList(1, path.size()));
     }
+    return fields instanceof ObjectNode present ? present : Json.of("{}");
   }
 
   /**

@@ -125,7 +125,8 @@ public final class MappingPlan {
     if (leaf.isEmpty() && type != FieldType.OBJECT) {
       // Text in a map is a keyword, whether the map is one field or many.
       FieldType chosen = isInMap && type == FieldType.TEXT ? FieldType.KEYWORD : type;
-      leaf = Optional.of(chosen.definition(options.isNative(), isQueriedAsText(chosen, survey)));
+      boolean isShort = options.isNative() && chosen == FieldType.TEXT && survey.isProse();
+      leaf = Optional.of(chosen.definition(isShort, isQueriedAsText(chosen, survey)));
     }
     room -= 1 + leaf.map(it -> it.path("fields").size()).orElse(0);
     if (leaf.isPresent()) {
@@ -179,31 +180,6 @@ public final class MappingPlan {
                 .vectorType()
                 .map(it -> it.definition(length))
                 .orElseGet(FieldType.DOUBLE::definition));
-  }
-
-  /** Describes something that {@code native} would map differently; empty if there is nothing. */
-  public static Optional<String> gainOfNative(
-      FieldSurvey documents, Predicate<String> hasGeoIndex) {
-    return gain(documents, "", hasGeoIndex);
-  }
-
-  private static Optional<String> gain(
-      FieldSurvey field, String path, Predicate<String> hasGeoIndex) {
-    if (field.shapes.arePoints(true) && hasGeoIndex.test(path)) {
-      return Optional.of("points for searches by distance");
-    }
-    if (field.shapes.dimensions().isPresent()) {
-      return Optional.of("a vector field for its embeddings, if the server has that type");
-    }
-    if (field.hasLongText()) {
-      return Optional.of("a smaller index, which does not store long text again as a keyword");
-    }
-    return field.inner.entrySet().stream()
-        .flatMap(it ->
-            gain(
-                it.getValue(), path.isEmpty() ? it.getKey() : path + "." + it.getKey(), hasGeoIndex)
-                .stream())
-        .findFirst();
   }
 
   private boolean hasTemplate(FieldType type, List<String> path) {

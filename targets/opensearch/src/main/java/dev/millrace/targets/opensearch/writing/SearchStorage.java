@@ -27,6 +27,7 @@ import dev.millrace.writer.storage.StaleRows;
 import dev.millrace.writer.storage.TableEntry;
 import dev.millrace.writer.storage.TableStorage;
 import dev.millrace.writer.storage.UserTables;
+import dev.millrace.writer.storage.internal.NativeStorage;
 import dev.millrace.writer.storage.internal.RemovableStorage;
 import dev.millrace.writer.storage.internal.SharedStorage;
 import java.time.Duration;
@@ -54,7 +55,7 @@ import tools.jackson.databind.node.ObjectNode;
  * <em>reserved</em> names, which begin with {@code millrace_}, hold Millrace's own state instead.
  */
 public final class SearchStorage
-    implements TableStorage, UserTables, SharedStorage, RemovableStorage {
+    implements TableStorage, UserTables, SharedStorage, RemovableStorage, NativeStorage {
   /**
    * The definition of the index for a temporary collection of MongoDB's {@code $out}. Its documents
    * are later copied to the final index, so this overrides any ingest pipeline or {@code _source}
@@ -66,14 +67,15 @@ public final class SearchStorage
   private final Cluster cluster;
   private final IndexNames names;
   private final DocumentIds ids;
+  private final Optional<Boolean> nativeSetting;
 
   /**
-   * The setting {@code sink.native}. If true, a new index prefers document ids without the quotes
-   * or braces that show their BSON type: the text "7" can get the id {@code 7} instead of {@code
-   * "7"} (see {@code NativeIds}). The index also maps coordinates and vectors to the server's geo
-   * and vector field types.
+   * The pipeline's format, from the takeover on. If true, a new index prefers document ids without
+   * the quotes or braces that show their BSON type: the text "7" can get the id {@code 7} instead
+   * of {@code "7"} (see {@code NativeIds}). The index also maps coordinates and vectors to the
+   * server's geo and vector field types.
    */
-  private final boolean isNative;
+  private boolean isNative;
 
   /** What MongoDB knows about the fields of each collection. It helps to choose their mappings. */
   private final DeclaredTypes source;
@@ -99,11 +101,15 @@ public final class SearchStorage
   private Runnable requireLeader = () -> {};
 
   public SearchStorage(
-      Cluster cluster, IndexNames names, DocumentIds ids, boolean isNative, SinkContext context) {
+      Cluster cluster,
+      IndexNames names,
+      DocumentIds ids,
+      Optional<Boolean> nativeSetting,
+      SinkContext context) {
     this.cluster = cluster;
     this.names = names;
     this.ids = ids;
-    this.isNative = isNative;
+    this.nativeSetting = nativeSetting;
     this.source = context.types();
     this.client = new SearchClient(new SearchHttp(cluster, names.state()), context.watched());
     this.indexes = new Indexes(client);
@@ -189,6 +195,32 @@ public final class SearchStorage
   @Override
   public Optional<RemovableStorage> removal() {
     return Optional.of(this);
+  }
+
+  @Override
+  public Optional<NativeStorage> formats() {
+    return Optional.of(this);
+  }
+
+  /** The queries of monstache's users expect points and embeddings as the server maps them. */
+  @Override
+  public Optional<Boolean> nativeSetting() {
+    return nativeSetting.isEmpty() && replacesProgram() ? Optional.of(false) : nativeSetting;
+  }
+
+  @Override
+  public Optional<Boolean> isNativeTable(String table) {
+    return PrivateFields.isTableOfTemporary(table)
+        ? Optional.empty()
+        : indexes.findAll(names.index(table)).stream()
+            .filter(Index::hasFormat)
+            .findFirst()
+            .map(Index::isNative);
+  }
+
+  @Override
+  public void useFormat(boolean isNative) {
+    this.isNative = isNative;
   }
 
   /** Whether an index that fails in this way has lost no documents, and so needs no snapshot. */
