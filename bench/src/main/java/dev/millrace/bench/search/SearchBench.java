@@ -157,7 +157,7 @@ public final class SearchBench {
   private void size(MongoServers mongo, SearchServer server) throws Exception {
     String index = "native_" + Orders.COLLECTION;
     new Orders(mongo.client(), "native", BYTES).insert(DISTINCT_DOCUMENTS);
-    copy(mongo, server, "native", DISTINCT_DOCUMENTS, "--set", "native=true");
+    copy(mongo, server, "native", DISTINCT_DOCUMENTS);
     ReadyBulks plain = new ReadyBulks(server.api(), index, 2_000, it -> it.without("_millrace"));
     plain.createWithServersMapping("native_peer");
     for (int i = 0; i < plain.requests(); i++) {
@@ -168,7 +168,7 @@ public final class SearchBench {
     server.api().deleteIndexes("native");
     report.bar(
         Bar.atMost(
-                "size of the index with `native` ÷ with the server's own mapping",
+                "size of the index ÷ its size with the server's own mapping",
                 own / peer,
                 1.3,
                 " ×")
@@ -192,18 +192,9 @@ public final class SearchBench {
         / (double) (1 << 20);
   }
 
-  private Program program(MongoServers mongo, SearchServer server, String name, String... options)
+  private Program program(MongoServers mongo, SearchServer server, String name)
       throws IOException {
-    List<String> arguments =
-        new ArrayList<>(
-            List.of(
-                "copy",
-                mongo.uri(name),
-                server.url().replace("http", "opensearch"),
-                "--set",
-                "prefix=" + name + "_"));
-    arguments.addAll(List.of(options));
-    return Program.launched(arguments.toArray(String[]::new))
+    return Program.launched("copy", mongo.uri(name), server.url().replace("http", "opensearch"), "--set", "prefix=" + name + "_")
         .withHeap(512)
         .withVariable("XDG_STATE_HOME", folder.toString());
   }
@@ -215,11 +206,11 @@ public final class SearchBench {
   }
 
   private Cost copy(
-      MongoServers mongo, SearchServer server, String name, long expected, String... options)
+      MongoServers mongo, SearchServer server, String name, long expected)
       throws Exception {
     MeasuredMongo.settle(mongo);
     double serverBefore = ProcStat.cpuSeconds(server.pid());
-    Cost cost = Cost.of(program(mongo, server, name, options));
+    Cost cost = Cost.of(program(mongo, server, name));
     Rounds.say(
         "%s: %.1f s, with %.1f CPU seconds of the server"
             .formatted(name, cost.seconds(), ProcStat.cpuSeconds(server.pid()) - serverBefore));
