@@ -168,10 +168,7 @@ public final class SearchBench {
     server.api().deleteIndexes("native");
     report.bar(
         Bar.atMost(
-                "size of the index ÷ its size with the server's own mapping",
-                own / peer,
-                1.3,
-                " ×")
+                "size of the index ÷ its size with the server's own mapping", own / peer, 1.3, " ×")
             .comparing(own, peer, " MiB"));
   }
 
@@ -192,9 +189,18 @@ public final class SearchBench {
         / (double) (1 << 20);
   }
 
-  private Program program(MongoServers mongo, SearchServer server, String name)
+  private Program program(MongoServers mongo, SearchServer server, String name, String... options)
       throws IOException {
-    return Program.launched("copy", mongo.uri(name), server.url().replace("http", "opensearch"), "--set", "prefix=" + name + "_")
+    List<String> arguments =
+        new ArrayList<>(
+            List.of(
+                "copy",
+                mongo.uri(name),
+                server.url().replace("http", "opensearch"),
+                "--set",
+                "prefix=" + name + "_"));
+    arguments.addAll(List.of(options));
+    return Program.launched(arguments.toArray(String[]::new))
         .withHeap(512)
         .withVariable("XDG_STATE_HOME", folder.toString());
   }
@@ -205,8 +211,7 @@ public final class SearchBench {
     return copy(mongo, server, name, count);
   }
 
-  private Cost copy(
-      MongoServers mongo, SearchServer server, String name, long expected)
+  private Cost copy(MongoServers mongo, SearchServer server, String name, long expected)
       throws Exception {
     MeasuredMongo.settle(mongo);
     double serverBefore = ProcStat.cpuSeconds(server.pid());
