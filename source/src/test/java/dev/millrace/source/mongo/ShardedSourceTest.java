@@ -138,6 +138,31 @@ class ShardedSourceTest {
     }
   }
 
+  @Test
+  void usesThePostImagesThatAShardedCollectionGetsLater() {
+    MongoSourceOptions options =
+        new MongoSourceOptions(
+            cluster.uri(),
+            new Scope(name, List.of(), Set.of()),
+            Subset.ALL,
+            EnumSet.allOf(Operation.class),
+            FullDocument.LOOKUP,
+            PreImage.OFF,
+            0,
+            PrivateFields.NONE,
+            EventRules.NONE.preferringImages(true));
+    try (Replica replica = new Replica(options, database)) {
+      users.insertOne(user(1, "Paris"));
+      replica.catchUp();
+      database.runCommand(doc("{collMod: 'users', changeStreamPreAndPostImages: {enabled: true}}"));
+      users.updateOne(user(1, "Paris"), Updates.set("visits", 1));
+      users.deleteOne(doc("{_id: 1}"));
+      assertThat(replica.catchUp())
+          .map(Reading::brief)
+          .containsSubsequence("update users 1", "delete users 1");
+    }
+  }
+
   /** A small batch size stops the query midway, as a slow shard does. */
   @Test
   void mongosSurvivesIfAClusteredCollectionIsReplacedDuringALookup() {
