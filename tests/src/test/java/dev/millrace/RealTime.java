@@ -42,6 +42,7 @@ final class RealTime {
           "sql.SqlTableUpgrade",
           "sql.retype.RetypeUpgrade",
           "targets.kafka.topics.TopicAdmin",
+          "targets.nats.stream.StreamCreation",
           "verify.Backoff",
           // Waits for the next second of the server's clock.
           "source.mongo.ScanningOpener",
