@@ -14,6 +14,7 @@ import dev.millrace.owner.OwnerStore;
 import dev.millrace.owner.Owners;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.sink.parts.FollowedDefinitions;
+import dev.millrace.source.mongo.connection.MongoRefusals;
 import dev.millrace.targets.mongodb.client.DefinitionScope;
 import dev.millrace.targets.mongodb.client.DocumentRules;
 import dev.millrace.targets.mongodb.client.DroppedCollections;
@@ -235,9 +236,21 @@ public final class DefinitionFollower implements AutoCloseable {
                   .contains(known.failure().code());
       String error = String.valueOf(e.getMessage());
       if (!closed && !lockedOut && !error.equals(lastError)) {
+        if (scope == DefinitionScope.DEFAULT) {
+          noteRefusal(e);
+        }
         report(scope == DefinitionScope.DEFAULT ? withoutSetting(e) : error);
       }
       lastError = error;
+    }
+  }
+
+  /** Lists a refused request among the others that Millrace does without. */
+  static void noteRefusal(RuntimeException e) {
+    if ((e instanceof MillraceException ? e.getCause() : e) instanceof MongoCommandException answer
+        && MongoRefusals.isRefusal(answer)) {
+      MongoRefusals.of(answer, "a request for definitions")
+          .doWithout("the target may lack indexes, options or views");
     }
   }
 

@@ -98,6 +98,7 @@ public final class SinkDefinitions implements AutoCloseable {
               instanceof MongoCommandException answer
           && !MongoFailures.isTransient(answer)
           && !DroppedCollections.causedError(answer)) {
+        DefinitionFollower.noteRefusal(e);
         return false;
       }
       throw e;
