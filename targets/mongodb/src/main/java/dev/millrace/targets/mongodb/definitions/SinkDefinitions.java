@@ -246,7 +246,7 @@ public final class SinkDefinitions implements AutoCloseable {
   }
 
   public void dropped(BsonBinary collection) {
-    writer.own().forget(collection);
+    attempt(() -> writer.own().forget(collection));
   }
 
   /** Runs a rename, and updates the record of which indexes the pipeline owns. */
