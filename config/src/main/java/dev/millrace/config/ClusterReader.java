@@ -161,7 +161,7 @@ final class ClusterReader {
     Optional<Obstacle> local =
         pipeline.checkpoint() instanceof CheckpointConfig.File
                 || (pipeline.checkpoint() instanceof CheckpointConfig.InSink in
-                    && in.earlierFile().isPresent())
+                    && in.earlier().orElse(null) instanceof CheckpointConfig.File)
             ? Optional.of(Obstacle.LOCAL_FILE)
             : Optional.empty();
     local
@@ -211,13 +211,15 @@ final class ClusterReader {
   }
 
   /**
-   * Instances register in the checkpoint collection of the first pipeline that stores its position
-   * in the source. If none does, they use the default collection in the first pipeline's source.
+   * Instances register in the checkpoint collection of the first pipeline that may store its
+   * position in the source. If none does, they use the default collection in the first pipeline's
+   * source.
    */
   static Registry registry(List<PipelineConfig> pipelines) {
     for (PipelineConfig pipeline : pipelines) {
-      if (pipeline.checkpoint() instanceof CheckpointConfig.Source source) {
-        return new Registry(pipeline.source().uri(), source.namespace());
+      Optional<Namespace> collection = pipeline.checkpoint().collectionInSource();
+      if (collection.isPresent()) {
+        return new Registry(pipeline.source().uri(), collection.get());
       }
     }
     SourceConfig first = pipelines.getFirst().source();

@@ -81,9 +81,7 @@ public record MillraceConfig(
   public Set<Namespace> own() {
     Set<Namespace> own = new LinkedHashSet<>();
     for (PipelineConfig pipeline : pipelines) {
-      if (pipeline.checkpoint() instanceof CheckpointConfig.Source source) {
-        own.add(source.namespace());
-      }
+      pipeline.checkpoint().collectionInSource().ifPresent(own::add);
     }
     cluster.ifPresent(it -> own.add(it.registry().namespace()));
     return own;

@@ -254,9 +254,8 @@ final class PipelineReader {
 
   private CheckpointConfig checkpoint(SourceConfig source, Target target) {
     if (!section.has("checkpoint")) {
-      return target.parts().positions().isPresent()
-          ? new CheckpointConfig.InSink()
-          : inSource(source, Optional.empty(), Optional.empty());
+      return CheckpointConfig.byDefault(
+          target, inSource(source, Optional.empty(), Optional.empty()));
     }
     CheckpointConfig checkpoint;
     if (section.isMapping("checkpoint")) {
@@ -304,6 +303,7 @@ final class PipelineReader {
               new CheckpointConfig.InSink(
                   target.parts().positionKeeper().isPresent()
                       ? at.value("earlier_file", Values::path, Values.PATH)
+                          .map(CheckpointConfig.File::new)
                       : Optional.empty());
           case "source" ->
               inSource(
@@ -318,7 +318,7 @@ final class PipelineReader {
     return checkpoint;
   }
 
-  private static CheckpointConfig inSource(
+  private static CheckpointConfig.Source inSource(
       SourceConfig source, Optional<String> database, Optional<String> collection) {
     return new CheckpointConfig.Source(
         new Namespace(

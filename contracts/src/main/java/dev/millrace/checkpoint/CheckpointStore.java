@@ -49,6 +49,14 @@ public interface CheckpointStore extends AutoCloseable {
   }
 
   /**
+   * Returns the store that suffices to read the holder, and to store or lift a stop. It may answer
+   * although this one cannot. It is usable until this store is closed.
+   */
+  default CheckpointStore keeperOfHolder() {
+    return this;
+  }
+
+  /**
    * Reads the checkpoint for a retry within the same term.
    *
    * @throws MillraceException {@code Fenced} if a newer term exists

@@ -43,8 +43,8 @@ public final class TargetParts {
   }
 
   /**
-   * Stores the resume position after the data, in a target without transactions. It allows {@code
-   * checkpoint: sink}, but does not make that the default of a configuration file.
+   * Stores the resume position after the data, in a target without transactions. That is then the
+   * default, beside a store that the pipeline already has.
    */
   @FunctionalInterface
   public interface PositionKeeper {

@@ -3,6 +3,7 @@ package dev.millrace.wiring;
 import static dev.millrace.targets.TargetTraits.Flag.MIRRORS_DOCUMENTS;
 import static dev.millrace.targets.TargetTraits.Flag.SOFT_DELETES;
 
+import com.mongodb.MongoException;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.internal.MovedStore;
 import dev.millrace.checkpoint.internal.scope.RecordedPrivateFields;
@@ -51,6 +52,7 @@ import dev.millrace.source.mongo.MongoPing;
 import dev.millrace.source.mongo.ScanningOpener;
 import dev.millrace.source.mongo.SchemaTypes;
 import dev.millrace.source.mongo.connection.MongoFailures;
+import dev.millrace.source.mongo.connection.MongoRefusals;
 import dev.millrace.source.mongo.options.EventRules;
 import dev.millrace.source.mongo.options.MongoSourceOptions;
 import dev.millrace.source.mongo.options.Scope;
@@ -65,7 +67,6 @@ import dev.millrace.targets.TargetParts;
 import dev.millrace.targets.TargetTraits;
 import dev.millrace.views.ViewOpener;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -397,29 +398,34 @@ public final class Wiring {
   /** Opens the store that a pipeline keeps its position in. */
   public CheckpointStore store(PipelineConfig pipeline) {
     return MongoFailures.opened(
-        "the checkpoint store",
-        () ->
-            switch (pipeline.checkpoint()) {
-              case CheckpointConfig.Source s ->
-                  new MongoCheckpointStore(
-                          pipeline.source().uri().reveal(),
-                          s.namespace(),
-                          pipeline.name(),
-                          pipeline.source().scanning())
-                      .following(pipeline.source().scope(config.own())::includes);
-              case CheckpointConfig.File f -> PositionFile.format().open(f.path(), pipeline.name());
-              case CheckpointConfig.InSink in ->
-                  storeInTarget(pipeline, in.earlierFile().filter(Files::exists));
-            });
+        "the checkpoint store", () -> store(pipeline, pipeline.checkpoint()));
   }
 
-  private static CheckpointStore storeInTarget(
-      PipelineConfig pipeline, Optional<Path> earlierFile) {
+  private CheckpointStore store(PipelineConfig pipeline, CheckpointConfig place) {
+    return switch (place) {
+      case CheckpointConfig.Source s ->
+          new MongoCheckpointStore(
+                  pipeline.source().uri().reveal(),
+                  s.namespace(),
+                  pipeline.name(),
+                  pipeline.source().scanning())
+              .following(pipeline.source().scope(config.own())::includes);
+      case CheckpointConfig.File f -> PositionFile.format().open(f.path(), pipeline.name());
+      case CheckpointConfig.InSink in -> storeInTarget(pipeline, in.earlier());
+    };
+  }
+
+  private CheckpointStore storeInTarget(
+      PipelineConfig pipeline, Optional<CheckpointConfig> earlier) {
     TargetParts parts = pipeline.target().parts();
-    if (earlierFile.isPresent() && parts.positionKeeper().isPresent()) {
+    boolean isMissingFile =
+        earlier.orElse(null) instanceof CheckpointConfig.File file && !Files.exists(file.path());
+    if (earlier.isPresent() && !isMissingFile && parts.positionKeeper().isPresent()) {
+      CheckpointStore second = store(pipeline, earlier.get());
       return new MovedStore(
           parts.positionKeeper().get().open(pipeline.name()),
-          PositionFile.format().open(earlierFile.get(), pipeline.name()));
+          second,
+          it -> it.getCause() instanceof MongoException cause && MongoRefusals.isRefusal(cause));
     }
     return parts
         .anyPositions()

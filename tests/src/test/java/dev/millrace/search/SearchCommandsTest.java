@@ -10,9 +10,11 @@ import dev.millrace.lab.Folders;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.Ports;
 import dev.millrace.lab.SearchServer;
+import dev.millrace.table.RowKey;
 import dev.millrace.targets.opensearch.LiveSearch;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.SystemTest;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -34,6 +36,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands, as processes, with a search index as their target. */
 @NeedsServers
@@ -157,6 +161,68 @@ class SearchCommandsTest {
           .ignoreException(UncheckedIOException.class)
           .until(() -> search.ids("products").size() == PRODUCTS - 3);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void repeatsTheChangesThatARestoreHasUndone(boolean beganInSource) throws Exception {
+    try (Relay first = runFile(beganInSource ? "checkpoint: source" : "", "snapshot: only")) {
+      assertThat(first.awaitExit()).as(first::said).isZero();
+    }
+    long version = search.call("GET ~products/_doc/9").path("_version").asLong();
+    String position = "~millrace_state/_doc/position-" + RowKey.sha256(database);
+    String backup;
+    try (Relay pipeline = runFile("", "")) {
+      pipeline.awaitState("running");
+      backup = search.call("GET " + position).path("_source").toString();
+      products.insertOne(new Document("_id", -1));
+      pipeline.until("the insert", true, () -> search.ids("products").contains("-1"));
+      pipeline.stop();
+    }
+    search.call("PUT " + position, backup);
+    search.call("DELETE ~products/_doc/-1");
+
+    try (Relay pipeline = runFile("", "")) {
+      pipeline.until("the insert again", true, () -> search.ids("products").contains("-1"));
+    }
+
+    assertThat(search.call("GET ~products/_doc/9").path("_version").asLong())
+        .as("no snapshot has written it again")
+        .isEqualTo(version);
+    assertThat(
+            Lab.mongo()
+                .client()
+                .getDatabase(database)
+                .getCollection("cs_resume_tokens")
+                .countDocuments())
+        .isEqualTo(beganInSource ? 1 : 0);
+  }
+
+  private Relay runFile(String checkpoint, String snapshot) throws IOException {
+    Path config =
+        Files.writeString(
+            folder.resolve("millrace.yaml"),
+            """
+            http: {port: %d}
+            pipelines:
+              - name: %s
+                source: {uri: "%s"}
+                sink: {type: opensearch, url: "%s", prefix: %s}
+                %s
+                %s
+            """
+                .formatted(
+                    Ports.free(),
+                    database,
+                    Lab.mongo().uri(database),
+                    search.url,
+                    search.prefix,
+                    checkpoint,
+                    snapshot));
+    Relay process =
+        new Relay(folder, Lab.freshName("run") + "_", Map.of(), "run", config.toString());
+    process.start();
+    return process;
   }
 
   @Test

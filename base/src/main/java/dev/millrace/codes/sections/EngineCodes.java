@@ -125,7 +125,7 @@ public final class EngineCodes implements CodeSection {
             "MR-STATE-UNREADABLE",
             Reaction.STOPS,
             "The stored state of the pipeline is damaged, or another program wrote it.",
-            "Delete the pipeline's document in `cs_resume_tokens`, or its row in "
+            "Delete the pipeline's document in `cs_resume_tokens`, and its records in "
                 + "`millrace_state`. It then starts as if for the first time."),
         new Code(
             "MR-STATE-GONE",

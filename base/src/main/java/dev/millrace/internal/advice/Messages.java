@@ -66,9 +66,9 @@ public final class Messages {
           "collection %s no longer contains the resume position of pipeline %s. Restore it, or run %s to start without it",
           NAME, PIPELINE, advised("restart"));
 
-  public static final MessageTemplate INDEX_LOST_POSITION =
+  public static final MessageTemplate TARGET_LOST_POSITION =
       declare(
-          "index %s has lost the resume position of pipeline %s, so documents may be missing too. Take a new snapshot, or accept missing changes with %s",
+          "%s has lost the resume position of pipeline %s, so documents may be missing too. Take a new snapshot, or accept missing changes with %s",
           NAME, PIPELINE, advised("position set --now"));
 
   // Settings are recognized by prefixes such as "sink." or "source.". This key has no such prefix.

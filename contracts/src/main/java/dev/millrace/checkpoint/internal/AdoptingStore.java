@@ -10,8 +10,15 @@ public interface AdoptingStore extends CheckpointStore {
    */
   String RESET = "MR-SINK-RESET";
 
-  /**
-   * As {@link #begin}, from the state that {@link MovedStore#merge} makes of its own and this one.
-   */
+  /** As {@link #begin}, from the state that {@link #readAfter} returns. */
   Begun beginAfter(Stored earlier, Holder holder);
+
+  /**
+   * Merges the state of the earlier store with this one's. The newer checkpoint counts, unless the
+   * target was restored from a backup.
+   */
+  Stored readAfter(Stored earlier);
+
+  /** Whether the pipeline has written the target in a term that this store does not have. */
+  boolean wasWrittenWithAnotherStore();
 }

@@ -4,55 +4,97 @@ import dev.millrace.checkpoint.AuditStore;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.internal.stop.StoredStops;
 import dev.millrace.model.Checkpoint;
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A position that has moved from a local file into the target. The file stays current, because an
- * earlier version of Millrace, or a configuration that its {@code init} wrote, may still use it.
- * Both stores count the same terms, so such a process and this one fence each other.
+ * A position in the target, of a pipeline that may have kept it in a file or in the source before.
+ * If that earlier store has the pipeline, it stays current, because an earlier version of Millrace
+ * or another configuration may still use it. Both stores count the same terms, so such a process
+ * and this one fence each other. Otherwise the earlier store is only read, once.
  */
-public record MovedStore(AdoptingStore target, CheckpointStore file)
-    implements CheckpointStore, AuditStore {
+public final class MovedStore implements CheckpointStore, AuditStore {
+  private final AdoptingStore target;
+  private final CheckpointStore earlier;
+  private final Predicate<MillraceException> isDenial;
+
+  /** Whether the earlier store has the pipeline; null until it was read. */
+  private volatile @Nullable Boolean isPaired;
+
   /**
-   * Returns the newer state. But if the two follow different collections, the file's checkpoint
-   * counts: commands with different settings have a file each, and can share a pipeline's name.
+   * @param isDenial whether an error of the earlier store means that the user may not read it
    */
-  public static Stored merge(Stored ofTarget, Stored ofFile) {
-    Stored newer = ofFile.term().compareTo(ofTarget.term()) > 0 ? ofFile : ofTarget;
-    Optional<Checkpoint> checkpoint =
-        ofTarget
-            .checkpoint()
-            .filter(it ->
-                ofFile
-                    .checkpoint()
-                    .map(old -> it.scope().equals(old.scope()) && it.supersedes(old))
-                    .orElse(true))
-            .or(ofFile::checkpoint);
-    return new Stored(newer.term(), checkpoint, newer.holder());
+  public MovedStore(
+      AdoptingStore target, CheckpointStore earlier, Predicate<MillraceException> isDenial) {
+    this.target = target;
+    this.earlier = earlier;
+    this.isDenial = isDenial;
+  }
+
+  /** Returns the earlier store, if it has the pipeline. */
+  private Optional<CheckpointStore> paired() {
+    if (isPaired == null) {
+      boolean found = findsPipeline();
+      isPaired = found;
+      if (!found) {
+        earlier.close();
+      }
+    }
+    return Boolean.TRUE.equals(isPaired) ? Optional.of(earlier) : Optional.empty();
+  }
+
+  private boolean findsPipeline() {
+    try {
+      // A removed pipeline leaves its term, and another program's token has none.
+      return earlier
+          .read()
+          .filter(it ->
+              it.holder().isPresent()
+                  || it.checkpoint().filter(one -> !one.term().equals(Term.NONE)).isPresent())
+          .isPresent();
+    } catch (MillraceException e) {
+      // A new pipeline needs no right to the earlier store.
+      if (!isDenial.test(e) || target.wasWrittenWithAnotherStore()) {
+        throw e;
+      }
+      return false;
+    }
   }
 
   @Override
   public Begun begin(Holder holder) {
-    Begun begun =
-        file.read().map(it -> target.beginAfter(it, holder)).orElseGet(() -> target.begin(holder));
-    Term ofFile;
+    Optional<Stored> before = paired().flatMap(CheckpointStore::read);
+    if (before.isEmpty()) {
+      return target.begin(holder);
+    }
+    Begun begun = target.beginAfter(before.get(), holder);
+    Term reached;
     do {
-      ofFile = file.begin(holder).term();
-    } while (ofFile.compareTo(begun.term()) < 0);
+      reached = earlier.begin(holder).term();
+    } while (reached.compareTo(begun.term()) < 0);
+    if (!reached.equals(begun.term())) {
+      throw Failure.transientFailure(
+          "MR-STATE-RACE", "another instance took over the pipeline at the same time", null);
+    }
     return begun;
   }
 
-  /** Compares the terms in a separate request, because no operation covers both stores. */
+  /** Two stores compare the terms in a separate request, because no operation covers both. */
   @Override
   public Begun beginAfterTerm(Term seen, Holder holder) {
+    if (paired().isEmpty()) {
+      return target.beginAfterTerm(seen, holder);
+    }
     StoredStops.requireTerm(seen, read().map(Stored::term).orElse(Term.NONE));
     return begin(holder);
   }
@@ -62,22 +104,29 @@ public record MovedStore(AdoptingStore target, CheckpointStore file)
     return target.keepsStops();
   }
 
+  /** Does not contact the target, unless the earlier store denies access. */
   @Override
-  public Begun resume(Term term) {
-    file.resume(term);
-    return target.resume(term);
+  public CheckpointStore keeperOfHolder() {
+    return paired().orElse(target);
   }
 
   @Override
+  public Begun resume(Term term) {
+    paired().ifPresent(it -> it.resume(term));
+    return target.resume(term);
+  }
+
+  /** The target comes first, so that only a restore makes its checkpoint the older one. */
+  @Override
   public Optional<BsonTimestamp> save(Checkpoint checkpoint) {
+    Optional<CheckpointStore> second = paired();
     target.save(checkpoint);
-    return file.save(checkpoint);
+    return second.flatMap(it -> it.save(checkpoint));
   }
 
   @Override
   public Optional<Stored> read() {
-    Optional<Stored> ofFile = file.read();
-    return target.read().map(it -> merge(it, ofFile.orElse(it))).or(() -> ofFile);
+    return paired().flatMap(CheckpointStore::read).map(target::readAfter).or(target::read);
   }
 
   @Override
@@ -93,19 +142,23 @@ public record MovedStore(AdoptingStore target, CheckpointStore file)
   @Override
   public void rehearse() {
     target.rehearse();
-    file.rehearse();
+    paired().ifPresent(CheckpointStore::rehearse);
   }
 
   @Override
   public void deleteCheckpoint(Term term) {
-    file.deleteCheckpoint(term);
+    paired().ifPresent(it -> it.deleteCheckpoint(term));
     target.deleteCheckpoint(term);
   }
 
+  /** Either store can be unreachable, and the other one should still learn of the end. */
   @Override
   public void release(Term term) {
-    file.release(term);
-    target.release(term);
+    try {
+      paired().ifPresent(it -> it.release(term));
+    } finally {
+      target.release(term);
+    }
   }
 
   @Override
@@ -113,26 +166,31 @@ public record MovedStore(AdoptingStore target, CheckpointStore file)
     return Optional.of(this);
   }
 
+  /** If both stores have a text, that of the store with the newer term counts. */
   @Override
   public Map<Namespace, String> readAudit() {
     Map<Namespace, String> texts = new HashMap<>();
-    audits().forEach(it -> it.readAudit().forEach(texts::putIfAbsent));
+    Stream.concat(paired().stream(), Stream.of(target))
+        .sorted(Comparator.comparing(it -> it.read().map(Stored::term).orElse(Term.NONE)))
+        .flatMap(it -> it.audit().stream())
+        .forEach(it -> texts.putAll(it.readAudit()));
     return texts;
   }
 
   @Override
   public void saveAudit(Term term, Namespace collection, @Nullable String text) {
-    audits().forEach(it -> it.saveAudit(term, collection, text));
-  }
-
-  /** The target comes first, because its texts count if both have one. */
-  private List<AuditStore> audits() {
-    return Stream.of(target, file).flatMap(it -> it.audit().stream()).toList();
+    Optional<CheckpointStore> second = paired();
+    // A command also saves under a term that only the earlier store has, such as that of a stop.
+    if (second.isEmpty()
+        || target.read().filter(it -> it.term().compareTo(term) >= 0).isPresent()) {
+      target.audit().ifPresent(it -> it.saveAudit(term, collection, text));
+    }
+    second.flatMap(CheckpointStore::audit).ifPresent(it -> it.saveAudit(term, collection, text));
   }
 
   @Override
   public void close() {
-    try (file) {
+    try (earlier) {
       target.close();
     }
   }

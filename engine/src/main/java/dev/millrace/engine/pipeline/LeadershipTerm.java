@@ -197,9 +197,10 @@ final class LeadershipTerm {
         fenced = false;
         throw new MillraceException(new Failure.PositionLost(lost.code(), lost.message()), e);
       }
-      if (e.failure() instanceof Failure.Fenced
-          && sink.traits().has(KEEPS_CHECKPOINT)
-          && hasOnlyOlderTerm(store, mine)) {
+      if (e.failure().code().equals(CheckpointStore.TARGET_BEHIND)
+          || (e.failure() instanceof Failure.Fenced
+              && sink.traits().has(KEEPS_CHECKPOINT)
+              && hasOnlyOlderTerm(store, mine))) {
         throw startInNewTerm("the stored resume position is older than the start of this pipeline");
       }
       throw e;

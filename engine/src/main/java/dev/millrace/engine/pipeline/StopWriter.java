@@ -150,7 +150,7 @@ public final class StopWriter {
   }
 
   private void storeStop(LimitedWrite write, StoredStop stop, Lead lead) {
-    CheckpointStore store = write.openStore();
+    CheckpointStore store = write.openStore().keeperOfHolder();
     if (!store.keepsStops()) {
       throw Failure.fatal(
           "MR-STOP-REFUSED", "the checkpoint store of this target cannot keep a stop");

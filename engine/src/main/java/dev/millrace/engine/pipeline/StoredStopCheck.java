@@ -40,12 +40,15 @@ record StoredStopCheck(SupervisorRequests requests) {
    *
    * @return the stored state, if it has a stop that stays in force
    */
-  Optional<Stored> find(CheckpointStore store, MillraceException startError) {
-    if (!requests.acceptsStops()
-        || !(store.isApartFromTarget() || StoredStops.isRefusal(startError))) {
+  Optional<Stored> find(CheckpointStore whole, MillraceException startError) {
+    if (!requests.acceptsStops()) {
       return Optional.empty();
     }
     try {
+      CheckpointStore store = StoredStops.isRefusal(startError) ? whole : whole.keeperOfHolder();
+      if (!store.isApartFromTarget() && !StoredStops.isRefusal(startError)) {
+        return Optional.empty();
+      }
       if (requests.isStartAsked()) {
         StoredStops.lift(store);
         return Optional.empty();

@@ -27,6 +27,7 @@ public final class Instances {
     try (CheckpointStore store = new Wiring(config).store(pipeline)) {
       // A "patient" client waits for an instance that is starting or overloaded.
       return store
+          .keeperOfHolder()
           .read()
           .flatMap(new PipelineOwners(config.http())::running)
           .map(owner -> RunningInstance.patient(owner.address(), config.http()));

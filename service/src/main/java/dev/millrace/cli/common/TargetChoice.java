@@ -101,7 +101,6 @@ record TargetChoice(TargetType type, TargetAddress address) {
   String identity() {
     Map<String, String> place = new TreeMap<>(address.settings());
     place.keySet().removeIf(key -> key.equals("user") || Addresses.isNameOfSecret(key));
-    place.keySet().removeAll(type.recommendedFlags());
     // A copy must find its position again after the format of new tables was set or unset.
     place.remove("native");
     place.replaceAll((key, value) -> value.replaceAll("(?<=://)[^/]*@|/$", ""));

@@ -37,7 +37,7 @@ import picocli.CommandLine.TypeConversionException;
       "  CRATEDB_CLUSTER_URL  Either form, as in cratedb-toolkit. CRATEDB_USERNAME, CRATEDB_PASSWORD and CRATEDB_SCHEMA supply what it lacks.",
       "  CRATEDB_NATIVE  true: as --native. false: a new table has Extended JSON.",
       "  CRATEDB_TABLE  table or schema.table. Default: the address's, else cdc-testdrive.",
-      "  MONGO_RESUME_TOKENS_COLLECTION  Collection that stores the resume position. Default: cs_resume_tokens.",
+      "  MONGO_RESUME_TOKENS_COLLECTION  Collection that stores the resume position. Default: none, CrateDB stores it.",
       "  HTTP_PORT  Port of the web page, health checks and HTTP API on all interfaces; 0 uses a free port. Default: 3000.",
       "  HTTP_TOKEN  Bearer token for HTTP requests that change something. Default: a random one, in a file that only this user can read.",
       "",

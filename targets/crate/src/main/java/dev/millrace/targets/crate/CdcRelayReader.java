@@ -94,11 +94,16 @@ final class CdcRelayReader {
             variables.value(CdcRelay.NATIVE, Values::truth, "true or false"),
             Optional.empty());
     CopyPlan copy = Variables.copy(relay.snapshot(), true);
+    CheckpointConfig.Source inSource = new CheckpointConfig.Source(positions);
+    CheckpointConfig checkpoint =
+        variables.text(Variables.POSITIONS).isPresent()
+            ? inSource
+            : CheckpointConfig.byDefault(sink, inSource);
     PipelineConfig pipeline =
         new PipelineConfig(
             CdcRelay.NAME + "." + collection,
             source(uri, collection),
-            new CheckpointConfig.Source(positions),
+            checkpoint,
             sink,
             LimitsConfig.DEFAULT,
             copy);
@@ -116,7 +121,7 @@ final class CdcRelayReader {
             LogConfig.DEFAULT,
             List.of(
                 describeRoute(uri, collection, sink, table),
-                describeStart(relay.snapshot(), positions))),
+                describeStart(relay.snapshot(), checkpoint))),
         others -> new CdcRelayReader(others).read(relay));
   }
 
@@ -244,7 +249,7 @@ final class CdcRelayReader {
             sink.nodes().getFirst().getAuthority());
   }
 
-  private static String describeStart(Snapshot snapshot, Namespace positions) {
+  private static String describeStart(Snapshot snapshot, CheckpointConfig checkpoint) {
     String start =
         switch (snapshot) {
           case INITIAL ->
@@ -253,6 +258,8 @@ final class CdcRelayReader {
               "Millrace takes no snapshot and delivers only changes made after its first start";
           case ONLY -> "Millrace takes a snapshot of the existing documents and then exits";
         };
-    return "%s; later starts resume from the position stored in %s".formatted(start, positions);
+    return "%s; later starts resume from the position stored in %s"
+        .formatted(
+            start, checkpoint instanceof CheckpointConfig.Source in ? in.namespace() : "CrateDB");
   }
 }

@@ -1,5 +1,7 @@
 package dev.millrace.targets.crate;
 
+import dev.millrace.checkpoint.internal.AdoptingStore;
+import dev.millrace.checkpoint.internal.TargetPositions;
 import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.model.Change;
@@ -18,8 +20,10 @@ import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.TargetParts;
 import dev.millrace.targets.TargetTraits;
 import dev.millrace.targets.Trial;
+import dev.millrace.targets.crate.client.CrateClient;
 import dev.millrace.targets.crate.client.CratePing;
 import dev.millrace.targets.crate.client.CrateSettings;
+import dev.millrace.targets.crate.state.CratePositions;
 import dev.millrace.targets.crate.upgrade.CrateTableUpgrade;
 import dev.millrace.targets.crate.writing.CrateStorage;
 import dev.millrace.writer.TableTarget;
@@ -167,6 +171,7 @@ public record CrateTarget(
   public TargetParts parts() {
     return TableTarget.super
         .parts()
+        .withPositionKeeper(this::positions)
         .withOwners(this::openTables)
         .withUpgrades(this::upgrade)
         .withRoomCheck((pipeline, collections) -> ShardCheck.run(this, pipeline, collections));
@@ -179,6 +184,11 @@ public record CrateTarget(
 
   private OwnedTables openTables(String pipeline) {
     return new CrateTableView(this, openStorage(pipeline), pipeline);
+  }
+
+  private AdoptingStore positions(String pipeline) {
+    CrateClient client = new CrateClient(settings(), Optional.empty());
+    return TargetPositions.of(this, pipeline, new CratePositions(client, schema));
   }
 
   private TableUpgrade upgrade(String pipeline, Map<Namespace, Map<String, ColumnType>> types) {

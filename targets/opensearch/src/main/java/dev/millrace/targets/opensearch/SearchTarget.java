@@ -3,6 +3,7 @@ package dev.millrace.targets.opensearch;
 import static dev.millrace.targets.TargetTraits.Flag.SHOWS_COLUMN_GAPS;
 
 import dev.millrace.checkpoint.internal.AdoptingStore;
+import dev.millrace.checkpoint.internal.TargetPositions;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Change;
@@ -125,7 +126,8 @@ public record SearchTarget(
   }
 
   private AdoptingStore positions(String pipeline) {
-    return new SearchPositions(openStorage(pipeline).indexes(), names.state(), pipeline);
+    return TargetPositions.of(
+        this, pipeline, new SearchPositions(openStorage(pipeline).indexes(), names.state()));
   }
 
   @Override

@@ -41,6 +41,11 @@ public record CrateError(int code, String message) {
     return code == NO_REASON;
   }
 
+  /** Whether the statement names a schema, table or column that the node does not know. */
+  public boolean isOfUnknownName() {
+    return code == 4041 || code == 4043 || code == 4045;
+  }
+
   /** Returns the code and a shortened message, because CrateDB may quote the whole request. */
   public String summary() {
     String text =

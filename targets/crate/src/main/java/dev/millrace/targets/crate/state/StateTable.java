@@ -63,6 +63,10 @@ final class StateTable {
   }
 
   public void create() {
+    create(client, table);
+  }
+
+  static void create(CrateClient client, String table) {
     client.run(
         "creating",
         NAME,
