@@ -534,6 +534,8 @@
               <onlyModified>true</onlyModified>
               <excludes>
                 <exclude>*.internal</exclude>
+                <!-- Only `init` asked it, for settings that are defaults now. -->
+                <exclude>dev.millrace.targets.TargetType#recommendedFlags()</exclude>
                 <!-- Traits and parts have replaced these. RemovedMethods refuses a plugin that overrides one. -->
                 <exclude>dev.millrace.sink.SinkDefaults</exclude>
                 <exclude>dev.millrace.targets.TargetDefaults</exclude>

@@ -47,10 +47,6 @@ public final class ConfigDraft {
     put(key, literal(value));
   }
 
-  public void turnOn(String key) {
-    put(key, "true");
-  }
-
   /** Sets a key to a list, unless the list is empty. */
   public void set(String key, List<String> values) {
     set(partsOf(key), values);

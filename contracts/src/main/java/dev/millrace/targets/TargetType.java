@@ -4,7 +4,6 @@ import dev.millrace.settings.Setting;
 import dev.millrace.settings.Settings;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * A kind of target, such as a database. To add one, implement this and name the class in {@code
@@ -42,14 +41,6 @@ public interface TargetType {
   /** An address of this type, for help and error messages. */
   default String exampleAddress() {
     return name() + ":";
-  }
-
-  /**
-   * The settings that {@code millrace init} turns on, unless the user gives them a value. They must
-   * not affect existing data, because the file continues an earlier copy.
-   */
-  default Set<String> recommendedFlags() {
-    return Set.of();
   }
 
   /** Each key that {@code sink} may have beside {@code type}, in the order of the manual. */

@@ -54,6 +54,7 @@ class BusySnapshotTest {
     GROWING,
     POST_IMAGE,
     IMAGE_OR_LOOKUP,
+    PREFERRED_IMAGES,
     KEEPS_UPDATES,
     PRE_IMAGE,
     LAST_STATES,
@@ -96,6 +97,11 @@ class BusySnapshotTest {
         s.fullDocument = FullDocument.POST_IMAGE;
       }
       case IMAGE_OR_LOOKUP -> s.fullDocument = FullDocument.POST_IMAGE_WHEN_AVAILABLE;
+      case PREFERRED_IMAGES -> {
+        s.create(IMAGES);
+        s.fullDocument = FullDocument.LOOKUP;
+        s.rules = EventRules.NONE.preferringImages(true);
+      }
       case KEEPS_UPDATES -> {
         s.fullDocument = FullDocument.POST_IMAGE_WHEN_AVAILABLE;
         s.rules = new EventRules(ALL, ALL, true);

@@ -351,9 +351,8 @@ public final class PipelineArguments {
   }
 
   /** As {@link #draft}, for a target that has none of the views yet. Connects to no server. */
-  public ConfigDraft draftOfNewPipeline(
-      Map<String, String> environment, Consumer<ConfigDraft> finish) {
-    return draft(environment, finish, ViewPipelineNames::ofNewPipeline);
+  public ConfigDraft draftOfNewPipeline(Map<String, String> environment) {
+    return draft(environment, any -> {}, ViewPipelineNames::ofNewPipeline);
   }
 
   private ConfigDraft draft(
@@ -504,20 +503,6 @@ public final class PipelineArguments {
       draft.set("checkpoint", "file:" + PositionFolders.permanent(environment).resolve(file));
     }
     return draft;
-  }
-
-  /** Turns on the {@link #recommendedFlags}. */
-  public void addRecommendedFlags(ConfigDraft draft) {
-    recommendedFlags().forEach(key -> draft.turnOn("sink." + key));
-  }
-
-  /** Returns the settings that the target recommends, except those that {@code --set} has. */
-  public List<String> recommendedFlags() {
-    TargetChoice choice = choice(database());
-    return choice.type().recommendedFlags().stream()
-        .filter(key -> !choice.address().settings().containsKey(key))
-        .sorted()
-        .toList();
   }
 
   public static MillraceConfig read(ConfigDraft draft) {

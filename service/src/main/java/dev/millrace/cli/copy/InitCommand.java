@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
     name = "init",
     description = {
       "Writes a configuration file for a source and a target.",
-      "The file continues what `millrace copy` began with the same arguments. If the target has the setting `native`, the file also turns that on, which gives new tables another format; to keep the format of an earlier copy, add --set native=false. It refers to an environment variable for each value that contains a password, and for the key of --hash. This command replaces no file. It connects to no server, except that with --views it reads the name of their pipeline from the target."
+      "The file continues what `millrace copy` began with the same arguments. It refers to an environment variable for each value that contains a password, and for the key of --hash. This command replaces no file. It connects to no server, except that with --views it reads the name of their pipeline from the target."
     },
     exitCodeList = {ExitCode.HELP_OK, "2:wrong arguments, or the file exists or cannot be written"},
     footer = {"", "Example:", "  ./millrace init \"$MONGO_URI\" shop.db"})
@@ -62,11 +62,6 @@ public final class InitCommand implements Callable<Integer> {
       out.println(
           "Collections and views have one pipeline each. Add any further private fields to both.");
     }
-    for (String flag : arguments.recommendedFlags()) {
-      out.printf(
-          "The file sets `%1$s: true`, which `copy` does not by default. Queries can then get other answers from new tables or indexes, also from those that $out replaces. To continue a copy that ran without it, remove that line, or delete the file and write it again with --set %1$s=false.%n",
-          flag);
-    }
     arguments.hintAtDatabases().ifPresent(out::println);
     out.printf("Wrote %s. Next:%n", file);
     draft
@@ -92,14 +87,14 @@ public final class InitCommand implements Callable<Integer> {
       environment.put(PrivateOptions.KEY_VARIABLE, UUID.randomUUID().toString());
     }
     try {
-      return arguments.draft(environment, arguments::addRecommendedFlags);
+      return arguments.draft(environment);
     } catch (MillraceException unreadable) {
       console
           .err()
           .printf(
               "The file begins a new pipeline, because the target cannot be read (%s). To continue an earlier copy of these views, run this command where it can reach the target, or add --pipeline with that copy's name.%n",
               unreadable.getMessage());
-      return arguments.draftOfNewPipeline(environment, arguments::addRecommendedFlags);
+      return arguments.draftOfNewPipeline(environment);
     }
   }
 

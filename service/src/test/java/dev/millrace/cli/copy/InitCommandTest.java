@@ -201,7 +201,7 @@ class InitCommandTest {
     String[] words = (SOURCE + " " + target + " --views open").split(" ");
     ConfigDraft draft =
         CommandLine.populateCommand(new PipelineArguments(), words)
-            .draftOfNewPipeline(Map.of("XDG_STATE_HOME", folder.toString()), any -> {});
+            .draftOfNewPipeline(Map.of("XDG_STATE_HOME", folder.toString()));
 
     assertThat(PipelineArguments.read(draft).pipelines().getFirst().name()).isEqualTo(name);
   }
