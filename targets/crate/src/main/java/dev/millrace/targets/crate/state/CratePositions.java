@@ -45,9 +45,11 @@ public final class CratePositions implements PositionRecords {
     ServerVersion.requireSupported(client);
     StateTable.create(client, table);
     if (!hasColumn()) {
-      String sql = "ALTER TABLE %s ADD COLUMN %s TEXT INDEX OFF STORAGE WITH (columnstore = false)";
+      String sql =
+          "ALTER TABLE %s ADD COLUMN %s TEXT INDEX OFF STORAGE WITH (columnstore = false)"
+              .formatted(table, COLUMN);
       client.finish(
-          client.begin(Request.of(sql.formatted(table, COLUMN))),
+          client.begin(Request.of(sql)),
           "adding a column to",
           StateTable.NAME,
           // Another pipeline of the schema can add it at the same time.
@@ -68,8 +70,9 @@ public final class CratePositions implements PositionRecords {
 
   /** A lookup by primary key needs no refresh. */
   private Reply select(String key) {
-    String sql = "SELECT %s, _seq_no, _primary_term FROM %s WHERE pipeline = ?";
-    return runIfCreated(sql.formatted(COLUMN, table), key);
+    String sql =
+        "SELECT %s, _seq_no, _primary_term FROM %s WHERE pipeline = ?".formatted(COLUMN, table);
+    return runIfCreated(sql, key);
   }
 
   private Reply runIfCreated(String sql, Object... parameters) {
