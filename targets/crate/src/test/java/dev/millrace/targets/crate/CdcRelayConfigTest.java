@@ -71,7 +71,10 @@ class CdcRelayConfigTest {
     assertThat(pipeline.source().database()).contains("testdrive");
     assertThat(pipeline.source().collections()).containsExactly("data");
     assertThat(pipeline.checkpoint())
-        .isEqualTo(new CheckpointConfig.Source(new Namespace("testdrive", "cs_resume_tokens")));
+        .isEqualTo(
+            new CheckpointConfig.InSink(
+                Optional.of(
+                    new CheckpointConfig.Source(new Namespace("testdrive", "cs_resume_tokens")))));
     assertThat(pipeline.copy().snapshot()).isEqualTo(Snapshot.INITIAL);
     assertThat(pipeline.copy().historyLost()).isEqualTo(HistoryLost.RESNAPSHOT_UNLESS_RESTORED);
     assertThat(pipeline.target())

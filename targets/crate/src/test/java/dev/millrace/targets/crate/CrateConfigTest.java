@@ -60,7 +60,10 @@ class CrateConfigTest {
                 CrateObjects.DYNAMIC,
                 OnMisfit.TEXT));
     assertThat(pipeline.checkpoint())
-        .isEqualTo(new CheckpointConfig.Source(new Namespace("shop", "cs_resume_tokens")));
+        .isEqualTo(
+            new CheckpointConfig.InSink(
+                Optional.of(
+                    new CheckpointConfig.Source(new Namespace("shop", "cs_resume_tokens")))));
   }
 
   @Test
