@@ -14,6 +14,7 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.tap.Discovery;
 import dev.millrace.tap.JsonMistakes;
+import dev.millrace.tap.MeltanoSelection;
 import dev.millrace.tap.OtherTaps;
 import dev.millrace.tap.Tap;
 import dev.millrace.tap.TapAdvice;
@@ -176,7 +177,11 @@ final class TapCommand implements Callable<Integer> {
         if (problem.isPresent()) {
           throw new CommandFailure(ExitCode.USAGE, "MR-CONFIG", config + ": " + problem.get());
         }
-        console.data().println(Discovery.catalog(tables, input.config()));
+        console
+            .data()
+            .println(
+                Discovery.catalog(
+                    tables, input.config(), MeltanoSelection.in(console.environment())));
         return ExitCode.OK;
       }
       return test ? test(tables, input) : run(tables, input);

@@ -4,6 +4,8 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.tap.read.Tables;
 import dev.millrace.tap.read.Tables.Found;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
@@ -36,7 +38,7 @@ public final class Discovery {
    * orchestrators such as Meltano can select them. It lists no types, because a type in a catalog
    * counts as the user's declaration.
    */
-  public static String catalog(Tables tables, TapConfig config) {
+  public static String catalog(Tables tables, TapConfig config, MeltanoSelection selection) {
     ObjectNode catalog = MAPPER.createObjectNode();
     ArrayNode streams = catalog.putArray("streams");
     // tap-mongodb also lists the collections that users have created in admin.
@@ -48,25 +50,77 @@ public final class Discovery {
         ObjectNode own = stream(stream, found);
         if (config.describing().listsFields()) {
           own.put(FIELDS_LISTED, true);
-          ObjectNode schema = stream.withObjectProperty("schema");
-          ArrayNode metadata = stream.withArrayProperty("metadata");
-          ArrayNode root = MAPPER.createArrayNode();
-          // An empty collection needs the entry for unlisted fields too.
-          fields(new BsonDocument(), root, schema, metadata);
-          sample(tables, found.namespace(), document -> fields(document, root, schema, metadata));
-          fillEmptySchemas(schema);
+          String id = stream.path("tap_stream_id").asString();
+          boolean isThorough =
+              config.describing() == Describing.ALWAYS || selection.dependsOnFields(id);
+          listFields(
+              stream,
+              each -> sample(tables, found.namespace(), isThorough, each),
+              selection.namedFields(id));
         }
       }
     }
     return MAPPER.writeValueAsString(catalog);
   }
 
+  private static void listFields(
+      ObjectNode stream, Consumer<Consumer<BsonDocument>> sample, List<List<String>> named) {
+    ObjectNode schema = stream.withObjectProperty("schema");
+    ArrayNode metadata = stream.withArrayProperty("metadata");
+    ArrayNode root = MAPPER.createArrayNode();
+    // An empty collection needs the entry for unlisted fields too.
+    fields(new BsonDocument(), root, schema, metadata);
+    sample.accept(document -> fields(document, root, schema, metadata));
+    List<ObjectNode> unseen = new ArrayList<>();
+    named.forEach(names -> unseen.addAll(listNamed(names, schema, metadata)));
+    fillEmptySchemas(schema);
+    // Meltano then still warns of a name that no document has, which may be mistyped.
+    unseen.stream().filter(it -> it.path("properties").isEmpty()).forEach(ObjectNode::removeAll);
+  }
+
+  /**
+   * Lists a field and the objects around it, because Meltano excludes only listed fields. Returns
+   * the schemas of those that were missing.
+   */
+  private static List<ObjectNode> listNamed(
+      List<String> names, ObjectNode schema, ArrayNode metadata) {
+    List<ObjectNode> added = new ArrayList<>();
+    ArrayNode path = MAPPER.createArrayNode();
+    ObjectNode object = schema;
+    for (String name : names) {
+      ObjectNode listed = propertiesOf(object, path, metadata);
+      if (name.equals(FieldSelection.OTHERS)) {
+        break;
+      }
+      if (!listed.has(name)) {
+        added.add(listed.putObject(name));
+        addEntry(path, name, metadata);
+      }
+      object = (ObjectNode) listed.get(name);
+      path.add("properties").add(name);
+    }
+    return added;
+  }
+
+  /** Returns the listed fields of an object. The first call adds the entry for the others. */
+  private static ObjectNode propertiesOf(ObjectNode schema, ArrayNode path, ArrayNode metadata) {
+    if (!schema.has("properties")) {
+      addEntry(path, FieldSelection.OTHERS, metadata);
+    }
+    return schema.withObjectProperty("properties");
+  }
+
   /** Retries, because a job may drop or replace any collection, also one that nobody selects. */
-  private static void sample(Tables tables, Namespace collection, Consumer<BsonDocument> each) {
+  private static void sample(
+      Tables tables, Namespace collection, boolean isThorough, Consumer<BsonDocument> each) {
     try {
       new TapRetries(false, new CountDownLatch(1), System::nanoTime)
           .answer(() -> {
-            tables.sample(collection, each);
+            if (isThorough) {
+              tables.sample(collection, each);
+            } else {
+              tables.first(collection, each);
+            }
             return collection;
           });
     } catch (InterruptedException e) {
@@ -123,10 +177,7 @@ public final class Discovery {
     if (value.isArray()) {
       value.asArray().forEach(element -> fields(element, path, schema, metadata));
     } else if (value.isDocument() && path.size() / 2 < MAX_DEPTH) {
-      if (!schema.has("properties")) {
-        addEntry(path, FieldSelection.OTHERS, metadata);
-      }
-      ObjectNode listed = schema.withObjectProperty("properties");
+      ObjectNode listed = propertiesOf(schema, path, metadata);
       for (String name : value.asDocument().keySet()) {
         // A nested object gets a fifth of the limit, and all objects together twice the limit.
         int used =

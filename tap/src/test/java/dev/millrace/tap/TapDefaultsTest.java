@@ -10,11 +10,15 @@ import java.io.ByteArrayOutputStream;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
@@ -23,6 +27,7 @@ import tools.jackson.databind.node.ArrayNode;
 @GuardsData
 class TapDefaultsTest extends TapFixture {
   @AutoClose private final LoggedWarnings warnings = new LoggedWarnings();
+  private MeltanoSelection selection = MeltanoSelection.UNKNOWN;
 
   private TapConfig config(String key, String more) {
     return new TapConfigReader(
@@ -58,7 +63,7 @@ class TapDefaultsTest extends TapFixture {
                         ? List.of(database)
                         : method.invoke(tables, arguments);
                   });
-      JsonNode catalog = MAPPER.readTree(Discovery.catalog(own, config));
+      JsonNode catalog = MAPPER.readTree(Discovery.catalog(own, config, selection));
       ((ArrayNode) catalog.path("streams"))
           .removeIf(it -> !it.path("tap_stream_id").asString().startsWith(database));
       for (JsonNode stream : catalog.path("streams")) {
@@ -97,6 +102,59 @@ class TapDefaultsTest extends TapFixture {
   private static JsonNode declaring(JsonNode catalog, String path) {
     catalog.withObject("/streams/0/schema/properties/" + path).removeAll().put("type", "string");
     return catalog;
+  }
+
+  private void underMeltano(String select, String metadata) {
+    UnaryOperator<String> json = it -> it.replace('`', '"').replace("DB", database);
+    selection =
+        MeltanoSelection.in(
+            Map.of(
+                "MELTANO_EXTRACT__SELECT", json.apply(select),
+                "MELTANO_EXTRACT__METADATA", json.apply(metadata)));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          [`DB-*.*`]                     | {`DB-*`: {`replication-method`: `LOG_BASED`}} | 0
+          [`DB-a`, `!DB-b.*`]            | {}                                            | 0
+          [`DB-a.*`, `!*.*token*`]       | {}                                            | 1
+          [`DB-*.*`, `!*-b.password`]    | {}                                            | 1
+          [`DB-[ab].name`]               | {}                                            | 2
+          [`*.*`]                        | {`DB-a`: {`pin`: {`selected`: false}}}        | 1
+          [`*.*`]                        | {`DB-a.pin.selected`: false}                  | 1
+          no JSON                        | {}                                            | 2
+          """)
+  void underMeltanoItReadsOnlyCollectionsWithRulesForFields(
+      String select, String metadata, int expected) {
+    insert("a", "{_id: 1, name: 'Ada'}");
+    insert("b", "{_id: 1}");
+    underMeltano(select, metadata);
+    AtomicInteger samples = new AtomicInteger();
+
+    JsonNode catalog = discover(byDefault(), samples::incrementAndGet);
+
+    assertThat(samples).hasValue(expected);
+    assertThat(catalog.at("/streams/0/schema/properties").propertyNames()).contains("name");
+  }
+
+  @Test
+  void aFieldThatMeltanoExcludesStaysOutIfItAppearsAfterDiscovery() {
+    insert("a", "{_id: 1}");
+    underMeltano("[`DB-a.*`, `!DB-a.password`, `!DB-a.profile.ssn`]", "{}");
+    JsonNode catalog = discover(byDefault());
+    insert("a", "{_id: 2, password: 'private', name: 'Ada'}");
+
+    Told told = runWith(byDefault(), catalog, null);
+
+    assertThat(fields(told, "a").propertyNames()).contains("name").doesNotContain("password");
+    assertThat(catalog.at("/streams/0/metadata").findValues("breadcrumb"))
+        .extracting(it -> it.toString().replaceAll("\"properties\",|\"", ""))
+        .contains("[profile]", "[profile,*]", "[profile,ssn]");
+    // Meltano warns of a field whose schema is empty.
+    assertThat(catalog.at("/streams/0/schema/properties/password")).hasToString("{}");
   }
 
   @Test

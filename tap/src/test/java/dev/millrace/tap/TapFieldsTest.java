@@ -69,7 +69,10 @@ class TapFieldsTest extends TapFixture {
                   method.getName().equals("databases")
                       ? List.of(database)
                       : method.invoke(tables, arguments));
-      return MAPPER.readTree(Discovery.catalog((Tables) own, described())).path("streams").path(0);
+      return MAPPER
+          .readTree(Discovery.catalog((Tables) own, described(), MeltanoSelection.UNKNOWN))
+          .path("streams")
+          .path(0);
     }
   }
 

@@ -70,7 +70,10 @@ class TapLimitedUserTest extends TapFixture {
   @Test
   void discoveryListsWhatTheUserMayRead() {
     try (Tables tables = TapFactory.tables(limited())) {
-      JsonNode streams = MAPPER.readTree(Discovery.catalog(tables, limited())).path("streams");
+      JsonNode streams =
+          MAPPER
+              .readTree(Discovery.catalog(tables, limited(), MeltanoSelection.UNKNOWN))
+              .path("streams");
 
       assertThat(streams.findValuesAsString("table_name")).containsExactly("orders");
       assertThat(streams.at("/0/metadata/0/metadata").toString())

@@ -51,6 +51,7 @@ public final class MongoTables implements Tables {
   private static final BsonDocument ID_ALONE = new BsonDocument("_id", new BsonInt32(1));
 
   private static final int MAX_UNSAMPLED = 100_000;
+  private static final int FIRST_DOCUMENTS = 100;
 
   /** Less than 5% of a sampled collection, so MongoDB neither scans nor sorts it. */
   private static final BsonDocument SAMPLE = BsonDocument.parse("{$sample: {size: 4000}}");
@@ -278,6 +279,21 @@ public final class MongoTables implements Tables {
               .allowDiskUse(true)
               .forEach(raw -> each.accept(RawValue.of(raw).toDocument()));
           return isLarge;
+        });
+  }
+
+  @Override
+  public void first(Namespace namespace, Consumer<BsonDocument> each) {
+    MongoFailures.translating(
+        "reading the field names of " + namespace,
+        () -> {
+          reads
+              .database(namespace.database())
+              .getCollection(namespace.collection(), RawBsonDocument.class)
+              .find()
+              .limit(FIRST_DOCUMENTS)
+              .forEach(raw -> each.accept(RawValue.of(raw).toDocument()));
+          return namespace;
         });
   }
 

@@ -57,6 +57,9 @@ public interface Tables extends AutoCloseable {
    */
   default void sample(Namespace namespace, Consumer<BsonDocument> each) {}
 
+  /** Passes the first 100 documents of a collection to {@code each}. */
+  default void first(Namespace namespace, Consumer<BsonDocument> each) {}
+
   /**
    * Returns the greatest {@code _id} in BSON's order across all types; empty for an empty
    * collection.
