@@ -108,7 +108,8 @@ class KafkaLargeRecordsTest extends PipelineFixture {
     start();
     Failure failure = failure(() -> deliver(source.insert(users, document(1, 1_100_000))));
     assertThat(failure).isInstanceOf(Failure.Transient.class);
-    assertThat(failure.message()).contains("--topic " + config.deadLetterTopic());
+    assertThat(failure.message())
+        .contains("--topic " + config.deadLetterTopic(), "max.message.bytes=104857600");
   }
 
   @Test

@@ -18,12 +18,12 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** Proposes {@code max.message.bytes} for the new topics of collections. Thread-safe. */
-final class RecordSizes {
+public final class RecordSizes {
   /**
    * A document of 16 MiB needs 22 MiB in Base64, and an update event can have it three times. This
    * is also the largest request that a broker reads by default ({@code socket.request.max.bytes}).
    */
-  private static final int LARGEST = 100 << 20;
+  public static final int LARGEST = 100 << 20;
 
   /** The sizes to ask for in turn, because a cluster's policy does not report its limit. */
   private static final List<Integer> SIZES =

@@ -10,6 +10,7 @@ import dev.millrace.targets.kafka.records.RecordMaker;
 import dev.millrace.targets.kafka.settings.Compression;
 import dev.millrace.targets.kafka.settings.KafkaSettings;
 import dev.millrace.targets.kafka.topics.OpenTopics;
+import dev.millrace.targets.kafka.topics.RecordSizes;
 import dev.millrace.targets.kafka.topics.StateTopic;
 import dev.millrace.targets.kafka.topics.TopicAdmin;
 import dev.millrace.targets.kafka.topics.TopicFacts;
@@ -155,6 +156,6 @@ final class LargeRecords {
 
   private String advice(String topic) {
     return "Raise the topic's `max.message.bytes`: `%s`"
-        .formatted(config.alterCommand(topic, "max.message.bytes=20000000"));
+        .formatted(config.alterCommand(topic, "max.message.bytes=" + RecordSizes.LARGEST));
   }
 }
