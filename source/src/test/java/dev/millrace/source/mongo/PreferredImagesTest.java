@@ -10,6 +10,7 @@ import com.mongodb.client.model.Updates;
 import dev.millrace.lab.Lab;
 import dev.millrace.model.Change;
 import dev.millrace.model.Operation;
+import dev.millrace.model.Position;
 import dev.millrace.source.Source;
 import dev.millrace.source.internal.exact.DocumentTimes;
 import dev.millrace.source.mongo.options.EventRules;
@@ -95,6 +96,22 @@ class PreferredImagesTest {
 
       assertThat(onDocuments(source, 5))
           .containsExactly("insert 8", "insert 0", "update 1", "update 2", "delete");
+    }
+  }
+
+  /** Another scope opens the stream at the position's time, which is before the position. */
+  @Test
+  void reopensForImagesWithoutMovingThePositionBack() {
+    r.db().runCommand(doc("{create: 'jobs', %s}".formatted(IMAGES)));
+    try (Source first = r.collections("jobs", "users").now()) {
+      r.in("users").insertOne(doc("{_id: 1, n: 7}"));
+      Position delivered = take(first, 2).getLast().event().position();
+      runJob("jobs");
+
+      try (Source next = r.collections("jobs").after(first, delivered)) {
+        assertThat(next.poll(1).through()).isGreaterThanOrEqualTo(delivered);
+        assertThat(onDocuments(next, 4)).isEqualTo(WITH_IMAGES);
+      }
     }
   }
 
