@@ -104,7 +104,10 @@ public record TargetTraits(
     /** The process may exit when the pipeline ends, as in a shell pipe. */
     ENDS_WITH_ITS_READER,
     /** {@code tables upgrade --retype} works beside the running pipeline, so no advice stops it. */
-    RETYPES_WHILE_RUNNING
+    RETYPES_WHILE_RUNNING,
+
+    /** The target gets views as views, so {@code check} does not warn that they are left out. */
+    COPIES_VIEWS
   }
 
   /** A later release may add components, so a plugin uses the {@code with…} methods. */

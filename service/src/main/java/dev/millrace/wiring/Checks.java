@@ -15,6 +15,7 @@ import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.engine.SettingChanges;
 import dev.millrace.http.Listener;
+import dev.millrace.internal.advice.SkippedViews;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
@@ -36,6 +37,7 @@ import dev.millrace.source.mongo.options.MongoSourceOptions;
 import dev.millrace.table.DeclaredTypes;
 import dev.millrace.targets.PositionFile;
 import dev.millrace.targets.Target;
+import dev.millrace.targets.TargetTraits;
 import dev.millrace.targets.Trial;
 import dev.millrace.views.ViewOpener;
 import java.util.ArrayList;
@@ -253,6 +255,11 @@ public final class Checks {
     List<Finding> findings = new ArrayList<>();
     if (!Wiring.hasViews(pipeline)) {
       findings.addAll(scans.run(pipeline.target().traits().namedCollections()));
+      // Only the listing for a snapshot finds the views.
+      if (pipeline.target().traits().has(TargetTraits.Flag.COPIES_VIEWS)
+          && pipeline.copy().isOn()) {
+        findings.removeIf(SkippedViews::isLeftOut);
+      }
     } else if (ofViews.stream().noneMatch(it -> it.level() == Level.FAULT)) {
       // Views and time series among the inputs are read, although they have no stream.
       scans.run(Map.of()).stream()

@@ -6,6 +6,7 @@ import static dev.millrace.cutover.Move.options;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.mongodb.MongoNamespace;
 import dev.millrace.cli.Ran;
 import dev.millrace.harness.Relay;
 import dev.millrace.lab.Lab;
@@ -173,6 +174,73 @@ class DefaultDefinitionsTest {
     assertThat(indexes(move.target, "users")).containsOnlyKeys("plain");
     assertThat(documents(move.target, "users")).hasSize(1);
     assertThat(options(move.target) + relay.said()).doesNotContain("SECRET");
+  }
+
+  @Test
+  void aRenameLetsNoDefinitionCarryAHiddenValue() {
+    move.inSource(
+        USERS,
+        index("users", "team"),
+        "{createIndexes: 'users', indexes: [{name: 'private', key: {a: 1}, partialFilterExpression: {email: 'SECRET'}}]}");
+    Relay relay = run("shop", "private: {collections: {users: {mask: [email]}}},");
+    String database = move.source.getName();
+
+    move.source.getCollection("users").renameCollection(new MongoNamespace(database, "former"));
+
+    await()
+        .until(() ->
+            relay.said().contains("index private of collection %s.former".formatted(database))
+                || indexes(move.target, "former").containsKey("private"));
+    assertThat(indexes(move.target, "former")).doesNotContainKey("private");
+  }
+
+  @Test
+  void aViewArrivesBeforeACollectionThatItReadsExists() {
+    move.inSource(
+        USERS,
+        "{create: 'joined', viewOn: 'users', pipeline: [{$lookup: {from: 'refunds', localField: '_id', foreignField: 'by', as: 'refunds'}}]}");
+
+    assertThat(copy().toString()).doesNotContain("MR-MONGODB-DEFINITION");
+
+    assertThat(documents(move.target, "joined")).isEqualTo(documents(move.source, "joined"));
+  }
+
+  @Test
+  void runAndCheckReportOnlyWhatTheTargetLacks() {
+    move.inSource("{create: 'users', collation: {locale: 'en', strength: 2}}", USERS, TEAM);
+    Relay first = run("shop", "");
+    await().until(() -> options(move.target).containsKey("team"));
+    first.stop();
+    // Until these events arrive, the name means different collections in source and target.
+    move.inSource(
+        "{drop: 'users'}",
+        USERS,
+        "{create: 'later', viewOn: 'users', pipeline: []}",
+        "{create: 'weather', timeseries: {timeField: 'at'}}");
+
+    Relay second = run("shop", "");
+    await().until(() -> options(move.target).containsKey("later"));
+    second.awaitSaid("%s.weather".formatted(move.source.getName()));
+    second.stop();
+
+    assertThat(first.said() + second.said())
+        .doesNotContain("MR-MONGODB-DEFINITION")
+        .doesNotContainPattern("MR-SOURCE-NO-STREAM.*\\.(team|later)");
+    assertThat(Ran.of(List.of("check", move.file())).toString())
+        .contains(".weather")
+        .doesNotContain("leaves out the view", "copies only documents");
+  }
+
+  @Test
+  void checkNamesWhatAPipelineWithOnlyDocumentsLacks() {
+    move.inSource(USERS, TEAM);
+    copy("--pipeline", "shop", "--set", "definitions=false");
+    Relay relay = run("shop", "");
+
+    relay.awaitSaid("leaves out the view");
+    relay.stop();
+
+    assertThat(Ran.of(List.of("check", move.file())).out()).contains("copies only documents");
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.millrace.internal.advice;
 
 import dev.millrace.internal.log.Warning;
+import dev.millrace.model.Finding;
 import dev.millrace.model.Reason;
 import java.util.Collection;
 import java.util.stream.Collectors;
@@ -36,6 +37,12 @@ public final class SkippedViews {
             views.size() == 1 ? "the view" : "the views",
             listed(views))
         .advice("To copy a view, {}", CURE);
+  }
+
+  /** Whether this is the finding of {@link #leftOut}. Time series have the same code. */
+  public static boolean isLeftOut(Finding finding) {
+    return finding.code().equals("MR-SOURCE-NO-STREAM")
+        && finding.message().contains(" leaves out the view");
   }
 
   private static String listed(Collection<?> views) {

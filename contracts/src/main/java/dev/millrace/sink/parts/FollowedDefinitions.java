@@ -7,8 +7,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** The part of a sink that copies the source's indexes, options and views in the background. */
-@FunctionalInterface
 public interface FollowedDefinitions {
+  /**
+   * Whether this start copies views. The sink then reports those that it leaves out. Thread-safe.
+   */
+  boolean copiesViews();
+
   /**
    * Compares the definitions without the usual pause, and builds what is missing. That can take
    * hours. Thread-safe, and does not block.

@@ -10,6 +10,7 @@ import dev.millrace.model.Reason;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.internal.KeptRows;
+import dev.millrace.sink.parts.FollowedDefinitions;
 import dev.millrace.sink.parts.Rejections;
 import dev.millrace.sink.parts.SinkParts;
 import java.util.HashMap;
@@ -44,6 +45,10 @@ public final class SinkFacts {
 
   boolean has(SinkTraits.Flag flag) {
     return traits.has(flag);
+  }
+
+  boolean copiesViews() {
+    return parts.definitions().filter(FollowedDefinitions::copiesViews).isPresent();
   }
 
   /** Whether the sink receives renames and moves the rows. */

@@ -119,7 +119,7 @@ public final class SnapshotLog {
                 .log(SnapshotLog.class);
           }
         });
-    if (!views.isEmpty()) {
+    if (!views.isEmpty() && !context.sink().copiesViews()) {
       // This is no warning, because a view has no documents of its own.
       CodedLog.info(
           LOG, "MR-SOURCE-NO-STREAM", "{}", SkippedViews.leftOut("pipeline " + pipeline, views));

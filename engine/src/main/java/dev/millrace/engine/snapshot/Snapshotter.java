@@ -26,6 +26,8 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -351,9 +353,18 @@ final class Snapshotter {
     }
   }
 
+  /** MongoDB reports a time series as a view of its buckets. */
+  private static boolean isView(Change.Created created) {
+    BsonDocument options =
+        created.event().raw().toDocument().getDocument("operationDescription", new BsonDocument());
+    return options.get("viewOn") instanceof BsonString input
+        && !input.getValue().startsWith("system.buckets.");
+  }
+
   private void reportWhatIsLeftOut(Change.Created created) {
     Change.Created.Contents contents = created.contents();
-    if (contents == Change.Created.Contents.NOT_REPLICATED) {
+    if (contents == Change.Created.Contents.NOT_REPLICATED
+        && !(sink.copiesViews() && isView(created))) {
       Warning.of(
               "MR-SOURCE-NO-STREAM",
               "Millrace does not replicate {collection}, because it is {}",

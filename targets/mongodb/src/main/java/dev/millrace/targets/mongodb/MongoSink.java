@@ -19,7 +19,6 @@ import dev.millrace.sink.SinkTraits;
 import dev.millrace.sink.batch.Delivery;
 import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sink.parts.CollectionListing;
-import dev.millrace.sink.parts.FollowedDefinitions;
 import dev.millrace.sink.parts.SinkParts;
 import dev.millrace.source.mongo.connection.ServerFacts;
 import dev.millrace.table.DataMark;
@@ -58,7 +57,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.bson.BsonBinary;
 import org.bson.BsonValue;
@@ -244,9 +242,14 @@ final class MongoSink extends TableWriter implements CollectionListing {
       withdrawCommitPoint("a target collection no longer exists");
     }
     hasTakenOver = true;
+    resumeFrom.ifPresent(this::noteRenames);
     followDefinitions(resumeFrom.map(Checkpoint::copy).orElse(CopyState.NONE));
     return resumeFrom.map(
         checkpoint -> withNewSnapshotsOf(missing, checkpoint).marked(state.batches().mark()));
+  }
+
+  private void noteRenames(Checkpoint checkpoint) {
+    definitions.get().ifPresent(it -> it.noteRenames(checkpoint));
   }
 
   /** Passes the current collections to the thread that replicates their indexes and options. */
@@ -308,15 +311,8 @@ final class MongoSink extends TableWriter implements CollectionListing {
         .withListing(this)
         .withEmptinessCheck(this::areEmpty)
         .withProgressCheck(target::takeProgress)
-        .withDefinitions(this::catchUpDefinitions)
+        .withDefinitions(definitions)
         .withOwning(owning);
-  }
-
-  private CompletableFuture<FollowedDefinitions.Report> catchUpDefinitions() {
-    return definitions
-        .get()
-        .map(it -> it.follower().catchUp())
-        .orElse(CompletableFuture.completedFuture(FollowedDefinitions.Report.NONE));
   }
 
   /** Returns the source names that map to an existing target collection. */
@@ -405,6 +401,7 @@ final class MongoSink extends TableWriter implements CollectionListing {
    */
   private Optional<Checkpoint> write(
       BatchPart part, Optional<Checkpoint> partCheckpoint, Checkpoint batchCheckpoint) {
+    noteRenames(batchCheckpoint);
     definitions.get().ifPresent(it -> it.rememberCreateOptions(part.created()));
     Optional<BatchChain.Link> link = partCheckpoint.map(state.batches()::next);
     PartTransaction transaction =

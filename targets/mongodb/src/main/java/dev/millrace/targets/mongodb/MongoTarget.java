@@ -153,6 +153,7 @@ public record MongoTarget(
     return TargetTraits.USUAL
         .without(NEEDS_DOCUMENTS)
         .with(MIRRORS_DOCUMENTS, APPLIES_UPDATES, CAN_BE_AUDITED, GATHERS_CHANGES)
+        .withIf(definitions.followsChanges(), TargetTraits.Flag.COPIES_VIEWS)
         .withNamedCollections(namedCollections())
         .withLastingSettings(lastingSettings());
   }

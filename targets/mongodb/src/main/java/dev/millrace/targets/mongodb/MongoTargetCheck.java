@@ -2,6 +2,7 @@ package dev.millrace.targets.mongodb;
 
 import com.mongodb.MongoException;
 import com.mongodb.client.ClientSession;
+import dev.millrace.checkpoint.CheckpointStore.Stored;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.Change;
@@ -12,6 +13,7 @@ import dev.millrace.settings.Secret;
 import dev.millrace.source.mongo.connection.ServerFacts;
 import dev.millrace.targets.Cutover;
 import dev.millrace.targets.Trial;
+import dev.millrace.targets.mongodb.client.DefinitionScope;
 import dev.millrace.targets.mongodb.client.Deployments;
 import dev.millrace.targets.mongodb.client.DocumentEdit;
 import dev.millrace.targets.mongodb.client.RejectedDocumentException;
@@ -77,6 +79,19 @@ public final class MongoTargetCheck {
     List<Finding> findings = new ArrayList<>();
     findings.add(
         Finding.ok("%s supports transactions (%s)".formatted(target.name(), facts.version())));
+    if (config.definitions() == DefinitionScope.DEFAULT
+        && trial
+            .stored()
+            .flatMap(Stored::checkpoint)
+            .filter(it -> !it.copy().collections().isEmpty())
+            .isPresent()
+        && !new StateDocument(target, config.settings().states(), trial.pipeline())
+            .definitions()
+            .followsChanges()) {
+      findings.add(
+          Finding.ok(
+              "the pipeline copies only documents, as it did before. For indexes, options and views, set `sink.definitions: true`"));
+    }
     check.rolledBack(session -> check.insertInto(config.settings().states(), session));
     trial.documents().forEach(document -> check.write(document).ifPresent(findings::add));
     return findings;

@@ -1,5 +1,6 @@
 package dev.millrace.targets.mongodb.client;
 
+import dev.millrace.checkpoint.internal.scope.FormerNames;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.PrivateFields;
 import dev.millrace.source.Subset;
@@ -19,8 +20,10 @@ import org.bson.BsonValue;
  *
  * @param deployment whether the pipeline follows several databases, so that the rules name
  *     collections as {@code database.collection}
+ * @param formerNames the names under which a renamed collection had more hidden fields
  */
-public record DocumentRules(PrivateFields privateFields, Subset subset, boolean deployment) {
+public record DocumentRules(
+    PrivateFields privateFields, Subset subset, boolean deployment, FormerNames formerNames) {
 
   public static final DocumentRules NONE = new DocumentRules(PrivateFields.NONE, Subset.ALL, false);
 
@@ -30,6 +33,19 @@ public record DocumentRules(PrivateFields privateFields, Subset subset, boolean 
   /** Keywords with which an expression can test a field without naming it. */
   private static final Set<String> ANY_FIELD_KEYWORDS =
       Set.of("ROOT", "CURRENT", "patternProperties", "minProperties");
+
+  public DocumentRules(PrivateFields privateFields, Subset subset, boolean deployment) {
+    this(privateFields, subset, deployment, FormerNames.NONE);
+  }
+
+  public DocumentRules with(FormerNames names) {
+    return new DocumentRules(privateFields, subset, deployment, names);
+  }
+
+  /** The names whose rules protect the values in a collection's definitions. */
+  public Stream<Namespace> namesOf(Namespace collection) {
+    return Stream.concat(Stream.of(collection), formerNames.of(collection).stream());
+  }
 
   /** Whether the target has exactly the documents of the source. */
   public boolean altersNothing() {
@@ -79,7 +95,8 @@ public record DocumentRules(PrivateFields privateFields, Subset subset, boolean 
   public boolean testsAlteredField(Namespace collection, BsonDocument filter) {
     return filter.entrySet().stream()
         .anyMatch(it ->
-            (it.getKey().startsWith("$") && it.getValue() instanceof BsonArray clauses) ? clauses.stream().anyMatch(one -> testsAlteredField(collection, one.asDocument()))
+            (it.getKey().startsWith("$") && it.getValue() instanceof BsonArray clauses)
+                ? clauses.stream().anyMatch(one -> testsAlteredField(collection, one.asDocument()))
                 : isAltered(collection, it.getKey()));
   }
 

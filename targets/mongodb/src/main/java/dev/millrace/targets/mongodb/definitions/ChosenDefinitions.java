@@ -1,9 +1,11 @@
 package dev.millrace.targets.mongodb.definitions;
 
+import dev.millrace.bench.report.Report;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.owner.Claim;
 import dev.millrace.owner.Owners;
+import dev.millrace.sink.parts.FollowedDefinitions;
 import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.mongodb.client.DefinitionScope;
 import dev.millrace.targets.mongodb.client.MongoSettings;
@@ -16,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * <p>A pipeline that has copied only documents continues so, and so does its successor. Otherwise
  * an upgrade would begin to build all indexes of a target that is in use.
  */
-public final class ChosenDefinitions implements AutoCloseable {
+public final class ChosenDefinitions implements FollowedDefinitions, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ChosenDefinitions.class);
 
   private final TargetClient target;
@@ -47,6 +50,18 @@ public final class ChosenDefinitions implements AutoCloseable {
   /** Empty if the pipeline copies only documents, and before {@link #choose}. */
   public Optional<SinkDefinitions> get() {
     return chosen;
+  }
+
+  @Override
+  public boolean copiesViews() {
+    return chosen.isPresent() && config.definitions().followsChanges();
+  }
+
+  @Override
+  public CompletableFuture<Report> catchUp() {
+    return chosen
+        .map(it -> it.follower().catchUp())
+        .orElse(CompletableFuture.completedFuture(Report.NONE));
   }
 
   /** Makes and stores the choice. Call it after the takeover, and before the first write. */
@@ -110,9 +125,7 @@ public final class ChosenDefinitions implements AutoCloseable {
 
   private synchronized void open() {
     if (chosen.isEmpty() && !isClosed) {
-      chosen =
-          Optional.of(
-              new SinkDefinitions(target, config, context.pipeline(), state::requireWriterNow));
+      chosen = Optional.of(new SinkDefinitions(target, config, context, state::requireWriterNow));
     }
   }
 

@@ -16,7 +16,6 @@ import dev.millrace.sink.internal.Escalation;
 import dev.millrace.sink.parts.FollowedDefinitions;
 import dev.millrace.source.mongo.connection.MongoRefusals;
 import dev.millrace.targets.mongodb.client.DefinitionScope;
-import dev.millrace.targets.mongodb.client.DocumentRules;
 import dev.millrace.targets.mongodb.client.DroppedCollections;
 import dev.millrace.targets.mongodb.client.MongoSettings;
 import dev.millrace.targets.mongodb.client.TargetClient;
@@ -34,10 +33,13 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -79,8 +81,9 @@ public final class DefinitionFollower implements AutoCloseable {
   private final OwnerStore owners;
   private final TargetNames names;
   private final DefinitionScope scope;
-  private final DocumentRules altered;
+
   private final DefaultViews defaultViews;
+  private final Predicate<Namespace> inSelection;
   private final Runnable guard;
   private final Thread thread;
   private final Semaphore wakeUps = new Semaphore(0);
@@ -107,10 +110,16 @@ public final class DefinitionFollower implements AutoCloseable {
   }
 
   /**
+   * @param inSelection whether the pipeline's settings select a name
    * @param guard throws if this process may no longer change the target
    */
   DefinitionFollower(
-      MongoSettings config, String pipeline, SourceDefinitions source, Runnable guard) {
+      MongoSettings config,
+      String pipeline,
+      SourceDefinitions source,
+      Predicate<Namespace> inSelection,
+      Runnable guard) {
+    this.inSelection = inSelection;
     this.target = TargetClient.withLongTimeout(config, new Escalation());
     this.source = source;
     this.writer =
@@ -125,7 +134,7 @@ public final class DefinitionFollower implements AutoCloseable {
     this.owners = new MongoOwnerStore(target, config, pipeline);
     this.names = new TargetNames(config.namespaces());
     this.scope = config.definitions();
-    this.altered = config.altered();
+
     this.defaultViews = new DefaultViews(target, config.database());
     this.guard = guard;
     // Virtual, so that an interrupt ends its wait for the server.
@@ -266,7 +275,11 @@ public final class DefinitionFollower implements AutoCloseable {
     Map<String, Map<Namespace, Definition>> inSource = new HashMap<>();
     Map<String, Map<Namespace, Definition>> inTarget = new HashMap<>();
     Set<Namespace> writtenSources = written.read().keySet();
+    Predicate<Namespace> isForeign = Owners.read(owners)::isForeign;
     Set<Namespace> followed = followed(writtenSources);
+    followed.removeIf(isForeign);
+    Predicate<Namespace> isSelected =
+        inSelection.and(it -> !hasStatus(it, CollectionCopy.Status.LEFT) && !isForeign.test(it));
     compared.keySet().retainAll(followed);
     RuntimeException failed = null;
     for (Namespace name : followed) {
@@ -288,7 +301,7 @@ public final class DefinitionFollower implements AutoCloseable {
                 name,
                 original,
                 listed,
-                new ViewInputs(database, followed, altered),
+                new ViewInputs(database, followed, isSelected, source.altered()),
                 writtenSources,
                 isAsked);
           } else {
@@ -324,7 +337,7 @@ public final class DefinitionFollower implements AutoCloseable {
             followed.add(name);
           }
         });
-    followed.removeIf(Owners.read(owners)::isForeign);
+
     return followed;
   }
 
@@ -343,18 +356,31 @@ public final class DefinitionFollower implements AutoCloseable {
       ViewInputs inputs,
       Set<Namespace> writtenSources,
       boolean isAsked) {
+    if (original.isPresent()
+        && listed.isPresent()
+        && awaitsReplacement(original.get(), listed.get())) {
+      return;
+    }
     Optional<Definition> view = original.filter(it -> it.kind() == Definition.Kind.VIEW);
     Optional<String> obstacle = Optional.empty();
     if (view.isPresent() && !writtenSources.contains(name)) {
-      Set<Namespace> read = inputs.collections(view.get());
+      obstacle = inputs.obstacle(view.get()).map(why -> view.get() + ": " + why);
+      Set<Namespace> read =
+          inputs.collections(view.get()).stream()
+              .filter(inputs.inSource()::containsKey)
+              .collect(Collectors.toSet());
+
       if (writtenSources.containsAll(read) && inputs.followed().containsAll(read)) {
         listed
             .filter(it -> !compared.containsKey(name) && !writer.isOwn(it))
             .ifPresent(it -> defaultViews.pass(it, name, writer.own()));
-      } else if (read.stream().anyMatch(it -> isPending(it) && !writtenSources.contains(it))) {
+      } else if (obstacle.isEmpty()
+          && !read.stream()
+              .allMatch(
+                  it -> writtenSources.contains(it) || hasStatus(it, CollectionCopy.Status.DONE))) {
+        // The pipeline has not reached one of the collections yet, or holds it back.
         return;
       }
-      obstacle = inputs.obstacle(view.get()).map(why -> view.get() + ": " + why);
     }
     compare(
         name,
@@ -365,9 +391,24 @@ public final class DefinitionFollower implements AutoCloseable {
         isAsked);
   }
 
-  private boolean isPending(Namespace name) {
+  private boolean hasStatus(Namespace name, CollectionCopy.Status status) {
     CollectionCopy state = copy.collections().get(name);
-    return state != null && state.isPending();
+    return state != null && state.status() == status;
+  }
+
+  /**
+   * Whether the comparison must wait until the pipeline reaches the replacement of a collection.
+   * Another collation would cause a needless warning. And a renamed collection can have hidden
+   * values in its indexes, of which the pipeline learns only from the rename.
+   */
+  private boolean awaitsReplacement(Definition original, Definition listed) {
+    CollectionCopy state = copy.collections().get(original.name());
+    UUID delivered = state == null ? null : state.uuid();
+    return delivered != null
+        && original.uuid().filter(it -> !it.asUuid().equals(delivered)).isPresent()
+        && (!source.altered().altersNothing()
+            || !IndexSpec.collation(original.options())
+                .equals(IndexSpec.collation(listed.options())));
   }
 
   private void compare(

@@ -2,10 +2,12 @@ package dev.millrace.targets.mongodb.definitions;
 
 import com.mongodb.MongoCommandException;
 import com.mongodb.MongoException;
+import dev.millrace.model.Checkpoint;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.mongo.connection.MongoClients;
 import dev.millrace.source.mongo.connection.MongoFailures;
+import dev.millrace.targets.SinkContext;
 import dev.millrace.targets.mongodb.client.BsonValues;
 import dev.millrace.targets.mongodb.client.DefinitionScope;
 import dev.millrace.targets.mongodb.client.DroppedCollections;
@@ -45,7 +47,8 @@ public final class SinkDefinitions implements AutoCloseable {
    *
    * @param guard throws if this process may no longer change the target
    */
-  SinkDefinitions(TargetClient target, MongoSettings config, String pipeline, Runnable guard) {
+  SinkDefinitions(TargetClient target, MongoSettings config, SinkContext context, Runnable guard) {
+    String pipeline = context.pipeline();
     this.target = target;
     this.scope = config.definitions();
     this.source =
@@ -58,11 +61,22 @@ public final class SinkDefinitions implements AutoCloseable {
             guard,
             line -> LOG.debug("pipeline {}: target {}", pipeline, line),
             scope);
-    this.follower = new DefinitionFollower(config, pipeline, source, guard);
+    this.follower =
+        new DefinitionFollower(
+            config,
+            pipeline,
+            source,
+            name -> context.identity().filter(it -> it.follows(name)).isPresent(),
+            guard);
   }
 
   public DefinitionFollower follower() {
     return follower;
+  }
+
+  /** Call it before the checkpoint's collections are created or followed. */
+  public void noteRenames(Checkpoint checkpoint) {
+    source.noteRenames(checkpoint);
   }
 
   /** Remembers the options from the create events of the next transaction, for {@link #options}. */

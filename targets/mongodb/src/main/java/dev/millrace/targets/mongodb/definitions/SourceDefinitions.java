@@ -3,6 +3,8 @@ package dev.millrace.targets.mongodb.definitions;
 import com.mongodb.MongoException;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
+import dev.millrace.checkpoint.internal.scope.FormerNames;
+import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.mongo.connection.MongoFailures;
 import dev.millrace.targets.mongodb.client.DefinitionScope;
@@ -22,7 +24,7 @@ public final class SourceDefinitions implements AutoCloseable {
   private final MongoClient client;
   private final Catalog catalog;
   private final TargetNames names;
-  private final DocumentRules altered;
+  private volatile DocumentRules altered;
 
   /** Takes ownership of the client, and closes it in {@code close}. */
   public SourceDefinitions(MongoSettings config, MongoClient client) {
@@ -34,6 +36,17 @@ public final class SourceDefinitions implements AutoCloseable {
     this.catalog = Catalog.of(client, scope);
     this.names = new TargetNames(config.namespaces());
     this.altered = config.altered();
+  }
+
+  DocumentRules altered() {
+    return altered;
+  }
+
+  /** Keeps the rules of a renamed collection in force, as the pipeline does for its documents. */
+  synchronized void noteRenames(Checkpoint checkpoint) {
+    if (!altered.altersNothing()) {
+      altered = altered.with(FormerNames.in(checkpoint));
+    }
   }
 
   /** Lists a database, without indexes and shard keys. */

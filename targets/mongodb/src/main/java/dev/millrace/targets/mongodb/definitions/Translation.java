@@ -135,8 +135,9 @@ public final class Translation {
         (index.is(IndexSpec.UNIQUE) || index.is(IndexSpec.PREPARE_UNIQUE))
             && !key.keySet().stream().allMatch(path -> altered.staysDistinct(name, path));
     if (rejects
-        || altered.mayReveal(name, filter)
-        || altered.testsAlteredField(name, filter)
+        || altered
+            .namesOf(name)
+            .anyMatch(it -> altered.mayReveal(it, filter) || altered.testsAlteredField(it, filter))
         || (losesUnique && DefinitionPlan.hasNonUniqueTwin(index, source))) {
       omit(what, ALTERED);
       return Optional.empty();

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.bson.BsonArray;
 
 /**
@@ -15,9 +16,13 @@ import org.bson.BsonArray;
  *
  * @param inSource the definitions in the view's database
  * @param followed the collections and views that the pipeline copies
+ * @param isSelected whether the pipeline copies a collection of this name as soon as it exists
  */
 record ViewInputs(
-    Map<Namespace, Definition> inSource, Set<Namespace> followed, DocumentRules altered) {
+    Map<Namespace, Definition> inSource,
+    Set<Namespace> followed,
+    Predicate<Namespace> isSelected,
+    DocumentRules altered) {
   /** Returns the collections that the view reads, also through other views. */
   Set<Namespace> collections(Definition view) {
     Set<Namespace> all = new TreeSet<>();
@@ -32,15 +37,13 @@ record ViewInputs(
     BsonArray stages = view.options().getArray("pipeline", new BsonArray());
     if (!stages.isEmpty()
         && (altered.mayReveal(stages)
-            || collections(view).stream().anyMatch(it -> altered.mayAffect(it, stages)))) {
+            || collections(view).stream()
+                .flatMap(altered::namesOf)
+                .anyMatch(it -> altered.mayAffect(it, stages)))) {
       return Optional.of(Translation.ALTERED);
     }
     return Translation.inputsOf(view).stream()
-        .filter(it ->
-            !followed.contains(it)
-                || viewNamed(it)
-                    .map(inner -> obstacle(inner).isPresent())
-                    .orElse(!isCollection(it)))
+        .filter(it -> !isCopied(it))
         .findFirst()
         .map("it reads %s, which the pipeline does not copy"::formatted);
   }
@@ -49,8 +52,13 @@ record ViewInputs(
     return Optional.ofNullable(inSource.get(name)).filter(it -> it.kind() == Definition.Kind.VIEW);
   }
 
-  private boolean isCollection(Namespace name) {
+  /** A missing collection is empty for a view, in source and target. */
+  private boolean isCopied(Namespace name) {
     Definition it = inSource.get(name);
-    return it != null && it.kind() == Definition.Kind.COLLECTION;
+    return switch (it == null ? Definition.Kind.COLLECTION : it.kind()) {
+      case COLLECTION -> followed.contains(name) || isSelected.test(name);
+      case VIEW -> followed.contains(name) && viewNamed(name).flatMap(this::obstacle).isEmpty();
+      case TIME_SERIES -> false;
+    };
   }
 }
