@@ -19,6 +19,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
@@ -196,6 +197,40 @@ class SearchCommandsTest {
                 .getCollection("cs_resume_tokens")
                 .countDocuments())
         .isEqualTo(beganInSource ? 1 : 0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void removeFindsThePositionInTheSourceOfAPipelineThatTheFileNoLongerHas(boolean isInTargetToo)
+      throws Exception {
+    for (String store : List.of("checkpoint: source", isInTargetToo ? "" : "checkpoint: source")) {
+      try (Relay pipeline = runFile(store, "snapshot: only")) {
+        assertThat(pipeline.awaitExit()).as(pipeline::said).isZero();
+      }
+    }
+    Path config = folder.resolve("millrace.yaml");
+    Files.writeString(
+        config,
+        Files.readString(config)
+            .replace("name: " + database, "name: other")
+            .replace("checkpoint: source", ""));
+
+    try (Relay remove =
+        new Relay(
+            folder, "remove_", Map.of(), "remove", database, "--yes", "-f", config.toString())) {
+      remove.start();
+      assertThat(remove.awaitExit()).as(remove::said).isZero();
+    }
+
+    assertThat(Lab.mongo().client().getDatabase(database).getCollection("cs_resume_tokens").find())
+        .singleElement()
+        .satisfies(it -> assertThat(it).doesNotContainKey("checkpoint"));
+    assertThat(
+            search
+                .call("GET ~millrace_state/_doc/position-" + RowKey.sha256(database))
+                .path("_source")
+                .has("checkpoint"))
+        .isFalse();
   }
 
   private Relay runFile(String checkpoint, String snapshot) throws IOException {

@@ -35,13 +35,31 @@ record RecordSearch(MillraceConfig config, String name) {
     Stream<PipelineConfig> inTarget =
         withTarget.stream()
             .filter(it -> it.target().parts().anyPositions().isPresent())
-            .map(it -> borrowing(it, new CheckpointConfig.InSink(), it.target()));
+            .map(it -> borrowing(it, storeInTargetOf(it), it.target()));
     return Stream.concat(outsideTargets, inTarget)
         .filter(this::hasState)
         .findFirst()
         .or(() -> withTarget.map(it -> borrowing(it, it.checkpoint(), it.target())))
+        .or(this::inEarlierStore)
         .map(it -> new RemovedPipeline(config, it, false, withTarget.isPresent()))
         .orElseThrow(this::notFound);
+  }
+
+  /** Includes the earlier store, where a pipeline of an older release keeps its position too. */
+  private static CheckpointConfig storeInTargetOf(PipelineConfig other) {
+    return other.checkpoint() instanceof CheckpointConfig.InSink own
+        ? own
+        : new CheckpointConfig.InSink();
+  }
+
+  private Optional<PipelineConfig> inEarlierStore() {
+    return config.pipelines().stream()
+        .flatMap(it ->
+            it.checkpoint() instanceof CheckpointConfig.InSink(var earlier)
+                ? earlier.map(store -> borrowing(it, store, it.target())).stream()
+                : Stream.empty())
+        .filter(this::hasState)
+        .findFirst();
   }
 
   private Optional<PipelineConfig> targetWhere(Predicate<TargetRecords> condition) {
