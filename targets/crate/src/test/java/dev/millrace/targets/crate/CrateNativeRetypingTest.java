@@ -9,6 +9,7 @@ import dev.millrace.table.TableUpgrade;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bson.BsonInt32;
@@ -182,6 +183,41 @@ class CrateNativeRetypingTest extends ColumnsFixture {
     assertThat(types().keySet()).noneMatch(it -> it.contains("@"));
     assertThat(select("data['f']")).startsWith(empty);
     assertThat(select("data_misfit")).startsWith("null");
+    assertComplete();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'%s': null}",
+        "{'%s': {}}",
+        "{'%s': []}",
+        "[{'%s': null}]",
+        "{by: {'%s': null}}"
+      })
+  void idsWithOnlyEmptyValuesGetNoColumns(String map) {
+    assumeEmptyValuesAreStored();
+    writeTogether(
+        fenced(config(true)),
+        IntStream.range(0, 3)
+            .mapToObj(
+                it -> json("{_id: %d, f: %s}".formatted(it, map.formatted(it + "@example.com")))));
+
+    assertThat(types().keySet()).noneMatch(it -> it.contains("@"));
+    assertThat(select("data::TEXT")).allMatch(it -> it.contains("@example"));
+    assertComplete();
+  }
+
+  @Test
+  void tooManyKeysWithOnlyNullsBecomeAMap() {
+    assumeEmptyValuesAreStored();
+    String keys =
+        IntStream.range(0, 1_200)
+            .mapToObj("'%d': null"::formatted)
+            .collect(Collectors.joining(", "));
+    write(fenced(config(true)), "{_id: 1, f: {%s}}".formatted(keys), "{_id: 2, later: 1}");
+
+    assertThat(types()).containsOnlyKeys("_id", "f", "later");
     assertComplete();
   }
 

@@ -66,6 +66,10 @@ public final class TypeSurvey {
   private final Map<String, TypeSurvey> children = new LinkedHashMap<>();
   private int occurrences;
   private int objects;
+
+  /** The number of arrays around the last object. */
+  private int objectDimensions;
+
   private int integerDigits;
   private int scale;
   private boolean isInteger;
@@ -110,6 +114,7 @@ public final class TypeSurvey {
       return;
     }
     if (value instanceof Value.Fields(var fields) && Wrappers.isObject(value)) {
+      objectDimensions = dimensions;
       addFields(fields, Wrappers.has(wrapped, "$timestamp"), origin);
     }
     if (!EmptyValues.showsNoType(value)) {
@@ -182,7 +187,8 @@ public final class TypeSurvey {
 
   /**
    * Returns the native column for the most frequent kind of value, without its nested columns;
-   * empty if no value shows a type.
+   * empty if no value shows a type. A map needs no such value, because the server would create an
+   * untyped column for each of its keys.
    *
    * @param hasNumeric whether the server can store {@code NUMERIC}
    */
@@ -190,6 +196,8 @@ public final class TypeSurvey {
     return votes.entrySet().stream()
         .max(Map.Entry.comparingByValue())
         .map(Map.Entry::getKey)
+        .or(() ->
+            Optional.of(new Shape(Column.Type.DYNAMIC, objectDimensions)).filter(_ -> hasMap()))
         .map(shape -> {
           Column.Type type =
               switch (shape.type()) {
@@ -199,6 +207,10 @@ public final class TypeSurvey {
               };
           return column(type, shape.dimensions());
         });
+  }
+
+  private boolean hasMap() {
+    return isMap() || children.values().stream().anyMatch(TypeSurvey::hasMap);
   }
 
   private Column column(Column.Type type, int dimensions) {
@@ -232,8 +244,7 @@ public final class TypeSurvey {
   }
 
   /**
-   * * An int32 gets a double, because JavaScript stores one field as either, depending on its
-   * value.
+   * An int32 gets a double, because JavaScript stores one field as either, depending on its value.
    */
   private Column.Type numberType(boolean hasNumeric) {
     if (!hasDecimal && allLongs && ((isInteger && !hasDouble) || !allDoubles)) {

@@ -185,7 +185,7 @@ public final class CrateStorage
   }
 
   /**
-   * * Whether a table that fails with this error still has all its rows. It then needs only the
+   * Whether a table that fails with this error still has all its rows. It then needs only the
    * changes that it has missed, and no new snapshot.
    */
   @Override

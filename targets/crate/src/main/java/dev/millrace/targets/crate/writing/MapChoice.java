@@ -94,6 +94,17 @@ public final class MapChoice {
   /** Extended JSON needs a second column for the wrapper of a date or decimal. */
   private int cost(Addition addition) {
     Column.Type type = addition.column().type();
-    return !isNative && (type == Column.Type.TIMESTAMP || type == Column.Type.NUMERIC) ? 2 : 1;
+    if (isNative) {
+      return 1 + (type == Column.Type.DYNAMIC ? untypedColumnsIn(addition.values()) : 0);
+    }
+    return type == Column.Type.TIMESTAMP || type == Column.Type.NUMERIC ? 2 : 1;
+  }
+
+  /** Counts the columns that the server creates for an object's fields with only empty values. */
+  private int untypedColumnsIn(TypeSurvey object) {
+    return object.children().values().stream()
+        .filter(it -> it.column(hasNumeric).isEmpty())
+        .mapToInt(it -> 1 + it.descendants())
+        .sum();
   }
 }
