@@ -94,9 +94,7 @@ public final class SearchType implements TargetType {
           .orElse(false);
 
   private static final Setting<Boolean> NATIVE =
-      Setting.truth(
-              "native",
-              "whether new indexes get the application's ids, points and vectors.")
+      Setting.truth("native", "whether new indexes get the application's ids, points and vectors.")
           .defaultsTo("the pipeline's stored format; true for a new one; false with `monstache`");
 
   private record Tls(Optional<Path> authority, Optional<String> serverName) {
