@@ -1,6 +1,5 @@
 package dev.millrace.targets.mongodb.definitions;
 
-import dev.millrace.bench.report.Report;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.owner.Claim;
