@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -317,6 +318,13 @@ public final class MongoServers implements MongoDeployment {
   /** Sets a node's data back to a {@link #backUp}. Restarts the node. */
   public void restore(int node, Path backup) throws IOException {
     kill(node);
+    // Cluster times count within a second. A node that is back within that second would give its
+    // next writes the times of the lost ones. No real restore is that quick.
+    long lastSecond = Instant.now().getEpochSecond();
+    Poll.until(
+        PRIMARY_DEADLINE,
+        () -> Instant.now().getEpochSecond() > lastSecond,
+        () -> new IllegalStateException("The clock stands still."));
     Folders.delete(nodes.get(node).data());
     Folders.copy(backup, nodes.get(node).data());
     restart(node);
