@@ -69,6 +69,13 @@ class DefaultDefinitionsTest {
 
   /** Runs a pipeline of this name until the target is consistent. */
   private Relay run(String name, String inSource) {
+    Relay relay = start(name, inSource, "");
+    relay.until(
+        "consistent", true, () -> relay.pipeline(0).at("/copy/commit/consistent").asBoolean());
+    return relay;
+  }
+
+  private Relay start(String name, String inSource, String inPipeline) {
     move.write(
         "move.yaml",
         """
@@ -76,6 +83,7 @@ class DefaultDefinitionsTest {
           - name: %s
             source: {%s uri: "%s"}
             sink: {type: mongodb, uri: "%s", database: %s, namespaces: {%s: %s}}
+            %s
         """
             .formatted(
                 name,
@@ -84,11 +92,9 @@ class DefaultDefinitionsTest {
                 Lab.mongo().uri(),
                 move.own,
                 move.source.getName(),
-                move.target.getName()));
-    Relay relay = move.run();
-    relay.until(
-        "consistent", true, () -> relay.pipeline(0).at("/copy/commit/consistent").asBoolean());
-    return relay;
+                move.target.getName(),
+                inPipeline));
+    return move.run();
   }
 
   @Test
@@ -229,6 +235,17 @@ class DefaultDefinitionsTest {
     assertThat(Ran.of(List.of("check", move.file())).toString())
         .contains(".weather")
         .doesNotContain("leaves out the view", "copies only documents");
+  }
+
+  @Test
+  void aPipelineWithoutSnapshotsReportsTheViewThatItDoesNotCopy() {
+    Relay relay = start("shop", "", "snapshot: never");
+    relay.awaitSaid("running term");
+
+    move.inSource(USERS, TEAM);
+
+    await().until(() -> documents(move.target, "users").size() == 1);
+    relay.awaitSaid("does not replicate %s.team".formatted(move.source.getName()));
   }
 
   @Test

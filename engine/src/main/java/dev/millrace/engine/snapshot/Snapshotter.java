@@ -363,8 +363,9 @@ final class Snapshotter {
 
   private void reportWhatIsLeftOut(Change.Created created) {
     Change.Created.Contents contents = created.contents();
+    // The sink learns of a view from the listing for snapshots.
     if (contents == Change.Created.Contents.NOT_REPLICATED
-        && !(sink.copiesViews() && isView(created))) {
+        && !(progress.isActive() && sink.copiesViews() && isView(created))) {
       Warning.of(
               "MR-SOURCE-NO-STREAM",
               "Millrace does not replicate {collection}, because it is {}",
