@@ -221,6 +221,22 @@ class CrateNativeRetypingTest extends ColumnsFixture {
     assertComplete();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"null", "[]", "NumberLong(1)"})
+  void replacedColumnsLeaveTheirRoomToOtherFields(String first) {
+    assumeEmptyValuesAreStored();
+    Sink sink = fenced(config(true));
+    write(sink, "{_id: 1, a: %1$s, b: %1$s, c: %1$s}".formatted(first));
+    // That leaves room for three more columns, but not for six.
+    alter("SET (\"mapping.total_fields.limit\" = 14)");
+
+    write(sink, "{_id: 2, a: %1$s, b: %1$s, c: %1$s}".formatted("NumberDecimal('0.5')"));
+    write(sink, "{_id: 3, d: 1, e: 1, f: 1}");
+
+    assertThat(types()).containsOnlyKeys("_id", "a", "b", "c", "d", "e", "f");
+    assertComplete();
+  }
+
   @Test
   void anEmptyArrayThatAnObjectReplacesStaysInTheWholeDocument() {
     assumeEmptyValuesAreStored();

@@ -127,6 +127,18 @@ public final class CrateTable {
     return columns.count() + more <= maxColumns();
   }
 
+  /** Raises the table's limit by the columns just dropped, because CrateDB still counts those. */
+  public void regainRoomOf(int dropped) {
+    long limit = maxColumns();
+    if (limit <= Integer.MAX_VALUE - dropped) {
+      client.run(
+          "raising the limit of columns of",
+          name,
+          "ALTER TABLE %s SET (\"mapping.total_fields.limit\" = %s)"
+              .formatted(quoted(), limit + dropped));
+    }
+  }
+
   public long maxColumns() {
     Reply limit =
         client.run(

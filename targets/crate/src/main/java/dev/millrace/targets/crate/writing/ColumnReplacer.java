@@ -153,6 +153,7 @@ final class ColumnReplacer {
         rename(path, vacant.get());
       } else {
         alter("DROP COLUMN data" + Names.subscripts(path));
+        table.regainRoomOf(table.data().at(path).orElseThrow().count());
       }
     }
     if (!temporary.isEmpty()) {

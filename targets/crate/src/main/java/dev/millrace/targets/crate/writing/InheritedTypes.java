@@ -166,7 +166,7 @@ final class InheritedTypes {
 
   private void replace(List<String> path, Column next, String name) {
     Column old = table.data().at(path).orElseThrow();
-    if (NewColumns.tryToDrop(client, table, path)) {
+    if (NewColumns.drop(client, table, List.of(path)) > 0) {
       new NewColumns(client, table)
           .add(List.of(new NewColumns.Addition(path, next, survey.at(path), false)));
       Warning.of(

@@ -115,10 +115,28 @@ public final class NewColumns {
     return wanted.stream().skip(affordable.size()).allMatch(Addition::isInMap);
   }
 
-  /** Drops a column of {@code data}. Returns false if something of the user's depends on it. */
-  static boolean tryToDrop(CrateClient client, CrateTable table, List<String> path) {
+  /**
+   * Drops columns of {@code data}, except those on which something of the user's depends.
+   *
+   * @return the number of dropped columns
+   */
+  static int drop(CrateClient client, CrateTable table, List<List<String>> paths) {
+    if (paths.isEmpty() || tryToDrop(client, table, paths)) {
+      return paths.size();
+    }
+    int half = paths.size() / 2;
+    return half == 0
+        ? 0
+        : drop(client, table, paths.subList(0, half))
+            + drop(client, table, paths.subList(half, paths.size()));
+  }
+
+  private static boolean tryToDrop(CrateClient client, CrateTable table, List<List<String>> paths) {
     String sql =
-        "ALTER TABLE %s DROP COLUMN data%s".formatted(table.quoted(), Names.subscripts(path));
+        paths.stream()
+            .map(it -> "DROP COLUMN data" + Names.subscripts(it))
+            .collect(Collectors.joining(", ", "ALTER TABLE " + table.quoted() + " ", ""));
+
     return client
         .finish(
             client.begin(Request.of(sql)),

@@ -47,20 +47,22 @@ final class UntypedColumns {
    */
   void prepareFor(TypeSurvey survey, MapChoice maps, Document pending) {
     replaceEmptyValues(survey, maps);
-    boolean hasDropped = false;
+    List<List<String>> toDrop = new ArrayList<>();
     List<List<String>> arraysOfObjects = new ArrayList<>();
     for (List<String> path : in(List.of(), table.data())) {
       int dimensions = table.data().at(path).orElseThrow().dimensions();
       Optional<Column> next = maps.columnFor(survey.at(path));
       if (next.isPresent() && dimensions == 0) {
-        hasDropped |= NewColumns.tryToDrop(client, table, path);
+        toDrop.add(path);
       } else if (next.filter(
               it -> it.dimensions() == dimensions && it.type() == Column.Type.DYNAMIC)
           .isPresent()) {
         arraysOfObjects.add(path);
       }
     }
-    if (hasDropped) {
+    int dropped = NewColumns.drop(client, table, toDrop);
+    if (dropped > 0) {
+      table.regainRoomOf(dropped);
       table.reloadColumns();
     }
     if (!arraysOfObjects.isEmpty()) {
