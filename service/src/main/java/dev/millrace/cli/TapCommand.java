@@ -208,7 +208,10 @@ final class TapCommand implements Callable<Integer> {
     if (catalog != null) {
       int before = errors.size();
       TapCatalog selection =
-          new TapCatalog(json(catalog, MAX_MIB, JsonMapper.shared()::readTree, errors), read);
+          new TapCatalog(
+              json(catalog, MAX_MIB, JsonMapper.shared()::readTree, errors),
+              read,
+              MeltanoSelection.in(console.environment()));
       add(catalog, errors.size() == before ? selection.problems() : List.of(), errors);
       streams = selection.selected();
       unselected = selection.unselected();

@@ -12,7 +12,7 @@ final class FieldRemover {
 
   /** The document without the fields that are not selected, also in arrays. */
   static RawValue without(TapStream.Fields fields, RawValue document) {
-    if (fields.omitted().isEmpty() && fields.only().isEmpty()) {
+    if (fields.omitted().isEmpty() && fields.only().isEmpty() && fields.excluded().isEmpty()) {
       return document;
     }
     BsonDocument left = document.toDocument();
@@ -22,6 +22,7 @@ final class FieldRemover {
     fields
         .only()
         .forEach((path, names) -> at(path, left, object -> object.keySet().retainAll(names)));
+    fields.excluded().removeFrom(left);
     return RawValue.of(left);
   }
 

@@ -34,11 +34,20 @@ final class FieldSelection {
   private final List<List<String>> deselected = new ArrayList<>();
   private final List<List<String>> omitted = new ArrayList<>();
 
+  /** Meltano's exclusions that the catalog does not express. */
+  private final List<List<String>> unlisted = new ArrayList<>();
+
   /**
    * @param subset the projection that the catalog specifies
    * @param key the replication key; like {@code _id}, it cannot be deselected
+   * @param excluded the paths that Meltano's rules exclude
    */
-  FieldSelection(String id, Subset subset, Optional<String> key, JsonNode metadata) {
+  FieldSelection(
+      String id,
+      Subset subset,
+      Optional<String> key,
+      JsonNode metadata,
+      List<List<String>> excluded) {
     this.projection = subset.projection().clone();
     this.isExcluding = subset.isExcluding();
     this.key = List.of(key.orElse("_id").split("\\.", -1));
@@ -69,6 +78,7 @@ final class FieldSelection {
       }
     });
     deselected.forEach(path -> deselect(id, path));
+    excluded.stream().filter(it -> !deselected.contains(it)).forEach(unlisted::add);
     projection.forEach((field, value) -> {
       if (value.equals(new BsonString("$$ROOT"))) {
         repeatWithin(List.of(field.split("\\.", -1)));
@@ -81,6 +91,7 @@ final class FieldSelection {
     UnaryOperator<List<String>> within =
         path -> Stream.concat(copy.stream(), path.stream()).toList();
     omitted.addAll(omitted.stream().map(within).toList());
+    unlisted.addAll(unlisted.stream().map(within).toList());
     Map<List<String>, Set<String>> nested = new HashMap<>(only);
     // If the user has selected nothing but the copy, the list does not describe the copy's fields.
     nested.remove(List.<String>of(), Set.copyOf(List.of("_id", key.getFirst(), copy.getFirst())));
@@ -179,6 +190,7 @@ final class FieldSelection {
 
   TapStream.Fields fields(
       boolean described, Map<String, SingerColumns.Type> declared, JsonNode schema) {
-    return new TapStream.Fields(described, declared, omitted, only, schema);
+    ExcludedFields excluded = new ExcludedFields(unlisted, List.of(key, List.of("_id")), selected);
+    return new TapStream.Fields(described, declared, omitted, only, excluded, schema);
   }
 }

@@ -1,6 +1,5 @@
 package dev.millrace.tap;
 
-import dev.millrace.model.NamePattern;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +11,7 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * The rules that Meltano will apply to the discovered catalog. It passes them in the environment,
  * and discovers at each run. So discovery reads many documents only if a rule depends on the list
- * of fields.
+ * of fields. A run applies the exclusions to the fields that discovery has missed.
  */
 public final class MeltanoSelection {
   private static final Pattern END_OF_STREAM = Pattern.compile("(?<!\\\\)\\.");
@@ -83,7 +82,7 @@ public final class MeltanoSelection {
   /** Whether a field that discovery misses can change what the target gets of this stream. */
   boolean dependsOnFields(String stream) {
     List<Rule> own = rulesOf(stream);
-    return withFieldMetadata.stream().anyMatch(it -> mayMatch(it, stream))
+    return withFieldMetadata.stream().anyMatch(it -> matches(it, stream))
         || (own.stream().anyMatch(it -> !it.excludes())
             && own.stream().anyMatch(Rule::isAboutFields));
   }
@@ -93,14 +92,19 @@ public final class MeltanoSelection {
     return rulesOf(stream).stream().filter(Rule::namesOneField).map(Rule::path).toList();
   }
 
-  private List<Rule> rulesOf(String stream) {
-    return rules.stream().filter(it -> mayMatch(it.streams(), stream)).toList();
+  /** The paths that rules exclude from this stream. Their names can have wildcards. */
+  List<List<String>> excludedFields(String stream) {
+    return rulesOf(stream).stream()
+        .filter(it -> it.excludes() && it.isAboutFields())
+        .map(Rule::path)
+        .toList();
   }
 
-  /**
-   * Meltano also knows {@code ?} and {@code [a-z]}. From the first of them on, anything matches.
-   */
-  private static boolean mayMatch(String pattern, String stream) {
-    return NamePattern.matches(pattern.replaceFirst("(?s)[?\\[].*", "*"), stream);
+  private List<Rule> rulesOf(String stream) {
+    return rules.stream().filter(it -> matches(it.streams(), stream)).toList();
+  }
+
+  private static boolean matches(String pattern, String stream) {
+    return ShellPattern.of(pattern).matcher(stream).matches();
   }
 }

@@ -22,15 +22,22 @@ public final class TapCatalog {
   private static final String METHODS = "FULL_TABLE, LOG_BASED or INCREMENTAL";
 
   private final TapConfig config;
+  private final MeltanoSelection meltano;
   private final List<TapStream> selected = new ArrayList<>();
   private final Set<Namespace> unselected = new HashSet<>();
   private final List<ConfigProblem> problems = new ArrayList<>();
 
+  /** Reads a catalog that Meltano has not written. */
+  public TapCatalog(JsonNode catalog, TapConfig config) {
+    this(catalog, config, MeltanoSelection.UNKNOWN);
+  }
+
   /**
    * @param config determines the streams' names at the target, and whether all fields are described
    */
-  public TapCatalog(JsonNode catalog, TapConfig config) {
+  public TapCatalog(JsonNode catalog, TapConfig config, MeltanoSelection meltano) {
     this.config = config;
+    this.meltano = meltano;
     JsonNode streams = catalog.path("streams");
     if (!streams.isArray()) {
       problems.add(
@@ -107,12 +114,14 @@ public final class TapCatalog {
           "nothing",
           "the name of a field, which INCREMENTAL requires");
     }
+    boolean isListed = FieldSelection.booleanOr(metadata.path(Discovery.FIELDS_LISTED), false);
     FieldSelection selection =
         new FieldSelection(
             id,
             subset(at + ".metadata tap-mongodb.projection", metadata, key),
             key,
-            stream.path("metadata"));
+            stream.path("metadata"),
+            isListed ? meltano.excludedFields(id) : List.of());
     String called = stream.path("stream").asString(collection);
     String name = config.databaseInNames() ? database + "_" + called : called;
     if (!names.add(name)) {
@@ -121,7 +130,6 @@ public final class TapCatalog {
           "\"" + name + "\", which another selected stream already has",
           "a unique name (include_schemas_in_destination_stream_name: true adds the database name)");
     }
-    boolean isListed = FieldSelection.booleanOr(metadata.path(Discovery.FIELDS_LISTED), false);
     boolean isDescribed =
         config.describing() == Describing.ALWAYS
             || (config.describing() == Describing.NEW_STREAMS && isListed);

@@ -33,6 +33,7 @@ public record TapStream(
    * @param declared the types in the catalog's schema, by field
    * @param omitted paths that the tap removes itself, because no projection can
    * @param only by the path of an object: the only fields that it may keep
+   * @param excluded the unlisted fields that Meltano's rules exclude
    * @param schema the catalog's schema
    */
   public record Fields(
@@ -40,6 +41,7 @@ public record TapStream(
       Map<String, SingerColumns.Type> declared,
       List<List<String>> omitted,
       Map<List<String>, Set<String>> only,
+      ExcludedFields excluded,
       JsonNode schema) {
     /** Creates the fields of a stream whose catalog has no schema. */
     public Fields(
@@ -47,7 +49,13 @@ public record TapStream(
         Map<String, SingerColumns.Type> declared,
         List<List<String>> omitted,
         Map<List<String>, Set<String>> only) {
-      this(described, declared, omitted, only, JsonMapper.shared().missingNode());
+      this(
+          described,
+          declared,
+          omitted,
+          only,
+          ExcludedFields.NONE,
+          JsonMapper.shared().missingNode());
     }
 
     public Fields {
@@ -67,7 +75,13 @@ public record TapStream(
 
   TapStream undescribed() {
     Fields partial =
-        new Fields(false, fields.declared(), fields.omitted(), fields.only(), fields.schema());
+        new Fields(
+            false,
+            fields.declared(),
+            fields.omitted(),
+            fields.only(),
+            fields.excluded(),
+            fields.schema());
     return new TapStream(id, namespace, name, method, replicationKey, subset, partial);
   }
 
@@ -90,7 +104,9 @@ public record TapStream(
   /** Whether records can have this field. */
   boolean delivers(String field) {
     Set<String> only = fields.only().get(List.<String>of());
-    if (fields.omitted().contains(List.of(field)) || (only != null && !only.contains(field))) {
+    if (fields.omitted().contains(List.of(field))
+        || fields.excluded().contains(field)
+        || (only != null && !only.contains(field))) {
       return false;
     }
     if (!subset.isProjecting() || hasExpressions() || field.equals("_id")) {

@@ -83,7 +83,7 @@ class TapDefaultsTest extends TapFixture {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     try (Tables tables = TapFactory.tables(config)) {
       TapState from = new TapState(state == null ? MAPPER.createObjectNode() : state);
-      List<TapStream> streams = new TapCatalog(catalog, config).selected();
+      List<TapStream> streams = new TapCatalog(catalog, config, selection).selected();
       TapFactory.tap(config, tables, from, streams, out, Tap.SessionPolicy.KEPT).run(false);
     }
     return Told.of(out.toString(StandardCharsets.UTF_8));
@@ -155,6 +155,31 @@ class TapDefaultsTest extends TapFixture {
         .contains("[profile]", "[profile,*]", "[profile,ssn]");
     // Meltano warns of a field whose schema is empty.
     assertThat(catalog.at("/streams/0/schema/properties/password")).hasToString("{}");
+  }
+
+  @Test
+  void meltanosExclusionsAlsoKeepOutFieldsThatTheCatalogLacks() {
+    insert("a", "{_id: 1}");
+    insert("b", "{_id: 1, api_token: 'public'}");
+    JsonNode cached = discover(byDefault());
+    underMeltano("[`DB-*.*`, `!DB-a.*_token`, `!DB-a.*_id`, `!*.*.ssn`, `!DB-[a].pin`]", "{}");
+    insert("a", "{_id: {user_id: 7}, reset_token: 'private', pin: 'private', name: 'Ada'}");
+    Told first = runWith(byDefault(), cached, null);
+    insert(
+        "a", "{_id: 3, ssn: 'top', keys: [{api_token: 'private', ssn: 'private', kind: 'rsa'}]}");
+
+    Told second = runWith(byDefault(), cached, first.state());
+
+    assertThat(fields(first, "a").propertyNames())
+        .contains("_id", "name")
+        .doesNotContain("reset_token", "pin");
+    assertThat(first.of("RECORD", "a").toString())
+        .contains("user_id", "Ada")
+        .doesNotContain("private");
+    assertThat(first.of("RECORD", "b").toString()).contains("public");
+    assertThat(second.of("RECORD", "a").toString())
+        .contains("top", "rsa")
+        .doesNotContain("private");
   }
 
   @Test
