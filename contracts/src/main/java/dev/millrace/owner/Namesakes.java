@@ -3,7 +3,13 @@ package dev.millrace.owner;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.internal.DeploymentId;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Pipelines with one name would share all their state, so suspending collections cannot keep them
@@ -22,6 +28,37 @@ public final class Namesakes {
           "the tables belong to %s, which has the same name but reads another MongoDB. To keep both, give this pipeline %s. To take the tables over and DELETE the rows that this source does not have, add --overwrite to `start`, `run` or `copy` once"
               .formatted(known.description(), store.otherPlace()));
     }
+  }
+
+  /**
+   * As {@link #refuse}, for a start that has found a checkpoint. That may be its own, of a server
+   * that has since got another address, login or form of id. Such a server has the same
+   * collections.
+   *
+   * @param lister see {@link OwnSource#list}
+   */
+  public static void refuseUnlessMoved(
+      OwnerStore store,
+      String deployment,
+      String hosts,
+      Supplier<Optional<Map<Namespace, UUID>>> lister) {
+    Owners owners = Owners.read(store);
+    Writer known = owners.writer(store.pipeline());
+    if (!hasOtherSource(known, deployment, hosts)) {
+      return;
+    }
+    DeploymentId id = DeploymentId.parse(deployment);
+    boolean isOther =
+        !id.isOfUser()
+            && DeploymentId.compare(known.deployment(), deployment) == DeploymentId.Sameness.OTHER;
+    if (isOther || lister.get().filter(it -> hasNoneOf(owners, it)).isPresent()) {
+      refuse(store, owners, deployment, hosts);
+    }
+  }
+
+  private static boolean hasNoneOf(Owners owners, Map<Namespace, UUID> collections) {
+    Set<UUID> uuids = new HashSet<>(collections.values());
+    return owners.own().values().stream().noneMatch(it -> uuids.contains(it.uuid()));
   }
 
   /**

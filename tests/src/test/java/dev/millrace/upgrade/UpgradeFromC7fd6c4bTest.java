@@ -216,7 +216,10 @@ class UpgradeFromC7fd6c4bTest extends UpgradeFixture {
   @Test
   void aSuspendedIndexCatchesUp() {
     awaitConsistent("suspended");
-    assertResumedWithoutSnapshot("suspended");
+    assertResumed("suspended");
+    // A slow catch-up prints a line of progress, like a snapshot.
+    assertThat(relay.said())
+        .doesNotContainPattern(snapshotLine("suspended") + ".* (begins|resumes)");
     assertIndexHas("blocked_items", collection("blocked", "items"));
     assertThat(ids("blocked_millrace_suspended", "*")).isEmpty();
   }

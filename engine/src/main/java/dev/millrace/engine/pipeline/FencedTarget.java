@@ -65,6 +65,7 @@ record FencedTarget(
 
     StartOwners owners = new StartOwners(plan, leadershipTerm, sink);
     owners.refuseOtherPipelineBeforeTerm(store);
+    owners.refuseNamesakeBeforeTerm(store);
     Begun begun =
         leadershipTerm.acquireAndFence(
             store, sink, beginning != Beginning.STORED, owners::refuseNamesakeBeforeFence);

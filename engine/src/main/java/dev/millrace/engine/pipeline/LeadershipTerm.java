@@ -112,6 +112,16 @@ final class LeadershipTerm {
     }
   }
 
+  /** Before the term: the checkpoint of another process that runs the pipeline, or was killed. */
+  Optional<Checkpoint> checkpointOfOtherHolder(CheckpointStore store) {
+    if (term != null) {
+      return Optional.empty();
+    }
+    Optional<Stored> stored = store.read();
+    hasRunBefore |= stored.flatMap(Stored::checkpoint).isPresent();
+    return stored.filter(it -> it.owner().isPresent()).flatMap(Stored::checkpoint);
+  }
+
   /**
    * Leaves a term without a checkpoint in an empty store. A later start then knows that it is no
    * new successor of the other pipeline, even if that one is down.

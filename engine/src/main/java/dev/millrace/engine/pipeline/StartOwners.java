@@ -121,22 +121,56 @@ final class StartOwners {
   }
 
   /**
+   * Refuses a namesake of a running pipeline that keeps its position in the target. Both use one
+   * record there, so a new term would stop the owner.
+   */
+  void refuseNamesakeBeforeTerm(CheckpointStore positions) {
+    Optional<OwnerStore> readable = ownersBeforeFence();
+    if (readable.isEmpty()) {
+      return;
+    }
+    leadershipTerm
+        .checkpointOfOtherHolder(positions)
+        .filter(any -> hasRegistered(readable.get()))
+        .ifPresent(stored -> {
+          CopyState.Edits edits = stored.copy().edits();
+          Namesakes.refuseUnlessMoved(
+              readable.get(),
+              deployment(edits),
+              plan.source().origin(edits).hosts(),
+              () -> OwnSource.list(plan.source(), edits));
+        });
+  }
+
+  /**
    * Refuses a new pipeline whose name is in use for another source. If each has its checkpoint in
    * its own source, the new one would otherwise raise the target's term, which stops the owner.
    */
   void refuseNamesakeBeforeFence() {
-    OwnerStore store =
-        parts.owning().filter(Owning::isReadableBeforeFence).map(Owning::owners).orElse(null);
-    if (store == null
-        || overwrites()
-        || store.read().writers().stream()
-            .noneMatch(it -> it.pipeline().equals(store.pipeline()))) {
-      return;
-    }
-    try (Source source =
-        plan.source().open(Optional.empty(), new StartFrom.Now(), CopyState.Edits.NONE)) {
-      String hosts = plan.source().origin(CopyState.Edits.NONE).hosts();
-      Namesakes.refuse(store, Owners.read(store), source.deployment(), hosts);
+    ownersBeforeFence()
+        .filter(StartOwners::hasRegistered)
+        .ifPresent(store -> {
+          String deployment = deployment(CopyState.Edits.NONE);
+          String hosts = plan.source().origin(CopyState.Edits.NONE).hosts();
+          Namesakes.refuse(store, Owners.read(store), deployment, hosts);
+        });
+  }
+
+  /** Empty if this start cannot look for a namesake yet, or may replace it. */
+  private Optional<OwnerStore> ownersBeforeFence() {
+    return parts
+        .owning()
+        .filter(it -> it.isReadableBeforeFence() && !overwrites())
+        .map(Owning::owners);
+  }
+
+  private static boolean hasRegistered(OwnerStore store) {
+    return store.read().writers().stream().anyMatch(it -> it.pipeline().equals(store.pipeline()));
+  }
+
+  private String deployment(CopyState.Edits edits) {
+    try (Source source = plan.source().open(Optional.empty(), new StartFrom.Now(), edits)) {
+      return source.deployment();
     }
   }
 
