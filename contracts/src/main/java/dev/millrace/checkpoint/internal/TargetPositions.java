@@ -9,9 +9,7 @@ import dev.millrace.model.Format;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
-import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.table.RowKey;
-import dev.millrace.targets.Target;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -67,23 +65,6 @@ public final class TargetPositions implements AdoptingStore, AuditStore {
     this.termOfData = termOfData;
     this.key = "position-" + RowKey.sha256(pipeline);
     this.auditPrefix = "audit-" + RowKey.sha256(pipeline) + "-";
-  }
-
-  /** Opens the store of a target whose {@code Removals} show the term of its data. */
-  public static TargetPositions of(Target target, String pipeline, PositionRecords records) {
-    return new TargetPositions(
-        records,
-        pipeline,
-        () -> {
-          try (TargetRecords data =
-              target
-                  .parts()
-                  .removals()
-                  .flatMap(it -> it.open(pipeline))
-                  .orElse(TargetRecords.NONE)) {
-            return data.read().map(Stored::term).orElse(Term.NONE);
-          }
-        });
   }
 
   @Override

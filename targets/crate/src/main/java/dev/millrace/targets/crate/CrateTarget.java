@@ -1,7 +1,6 @@
 package dev.millrace.targets.crate;
 
 import dev.millrace.checkpoint.internal.AdoptingStore;
-import dev.millrace.checkpoint.internal.TargetPositions;
 import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.model.Change;
@@ -27,6 +26,7 @@ import dev.millrace.targets.crate.state.CratePositions;
 import dev.millrace.targets.crate.upgrade.CrateTableUpgrade;
 import dev.millrace.targets.crate.writing.CrateStorage;
 import dev.millrace.writer.TableTarget;
+import dev.millrace.writer.internal.StoragePositions;
 import dev.millrace.writer.storage.TableStorage;
 import java.net.URI;
 import java.time.Duration;
@@ -188,7 +188,7 @@ public record CrateTarget(
 
   private AdoptingStore positions(String pipeline) {
     CrateClient client = new CrateClient(settings(), Optional.empty());
-    return TargetPositions.of(this, pipeline, new CratePositions(client, schema));
+    return StoragePositions.open(this, pipeline, new CratePositions(client, schema));
   }
 
   private TableUpgrade upgrade(String pipeline, Map<Namespace, Map<String, ColumnType>> types) {

@@ -3,7 +3,6 @@ package dev.millrace.targets.opensearch;
 import static dev.millrace.targets.TargetTraits.Flag.SHOWS_COLUMN_GAPS;
 
 import dev.millrace.checkpoint.internal.AdoptingStore;
-import dev.millrace.checkpoint.internal.TargetPositions;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Change;
@@ -34,6 +33,7 @@ import dev.millrace.targets.opensearch.index.Indexes;
 import dev.millrace.targets.opensearch.writing.SearchPositions;
 import dev.millrace.targets.opensearch.writing.SearchStorage;
 import dev.millrace.writer.TableTarget;
+import dev.millrace.writer.internal.StoragePositions;
 import dev.millrace.writer.storage.Blame;
 import java.util.ArrayList;
 import java.util.List;
@@ -126,7 +126,7 @@ public record SearchTarget(
   }
 
   private AdoptingStore positions(String pipeline) {
-    return TargetPositions.of(
+    return StoragePositions.open(
         this, pipeline, new SearchPositions(openStorage(pipeline).indexes(), names.state()));
   }
 
