@@ -44,6 +44,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -480,9 +482,10 @@ class AuditTest {
     assertThat(collection("orders").path("verdict").asString()).isEqualTo("equal");
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(strings = {"sink", "source"})
   @NeedsCrate
-  void repairsCrateDbAndDoesNotReplicateItsOwnProgress() throws Exception {
+  void repairsCrateDbAndDoesNotReplicateItsOwnProgress(String store) throws Exception {
     // A CrateDB outlives the test, and may have tables of one that was killed.
     String schema = "audit_" + UUID.randomUUID().toString().replace("-", "");
     opened.add(() -> {
@@ -492,7 +495,8 @@ class AuditTest {
     });
     start(
         "",
-        "{type: crate, url: \"%s\", schema: %s}".formatted(System.getenv(CRATEDB), schema),
+        "{type: crate, url: \"%s\", schema: %s}\n    checkpoint: %s"
+            .formatted(System.getenv(CRATEDB), schema, store),
         QUICK + ", repair: true");
     awaitVerdict("orders", "equal");
 
@@ -503,7 +507,10 @@ class AuditTest {
     awaitRepairs("missing 1 []", "different 2 [\"email\"]", "extra 1000 []");
     assertThat(audit().path("collection_count").asInt()).isEqualTo(1);
     assertThat(source.getCollection("cs_resume_tokens").distinct("_id", String.class))
-        .containsExactlyInAnyOrder("rows", "audit/rows/" + database + ".orders");
+        .containsExactlyInAnyOrderElementsOf(
+            store.equals("source")
+                ? List.of("rows", "audit/rows/" + database + ".orders")
+                : List.of());
 
     orders.updateOne(Filters.eq("_id", 3), Updates.set("n", "many"));
     awaitSummary("columns lack 1 value of n");
