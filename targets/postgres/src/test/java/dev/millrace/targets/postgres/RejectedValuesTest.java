@@ -106,14 +106,13 @@ class RejectedValuesTest extends ColumnFixture {
 
     open(settings("{}"));
     Awaitility.await()
-        .until(() -> {
+        .untilAsserted(() -> {
           deliver();
-          return lines("SELECT id FROM orders WHERE v IS NOT NULL").contains("2");
+          assertThat(lines("SELECT id FROM orders WHERE v IS NOT NULL")).contains("2");
+          assertThat(sink.parts().postponing().orElseThrow().postponedChanges().toString())
+              .contains("rejects the value")
+              .doesNotContain("secret");
         });
-
-    assertThat(sink.parts().postponing().orElseThrow().postponedChanges().toString())
-        .contains("rejects the value")
-        .doesNotContain("secret");
   }
 
   @Test
