@@ -142,15 +142,15 @@ class AuditTest {
   }
 
   @Test
-  void aChangeToTextNamesTheSettingThatEndsItsWarning() throws Exception {
+  void aChangeToTextNeedsNoSettingToEndItsWarning() throws Exception {
     start("", sqlite(""), QUICK);
     awaitVerdict("orders", "equal");
     opened.removeLast().close();
 
-    assertThat(retype("orders.email=text").err()).doesNotContain("`types`");
-    assertThat(retype("orders.n=text").err()).contains("`types` in `sink.collections`");
+    assertThat(retype("orders.email=text").err()).doesNotContain("as text");
+    assertThat(retype("orders.n=text").err()).contains("as text").doesNotContain("`types`");
 
-    start("", sqlite(", collections: {orders: {types: {n: text}}}"), QUICK);
+    start("", sqlite(""), QUICK);
     await()
         .untilAsserted(() ->
             assertThat(command("verify").out())
