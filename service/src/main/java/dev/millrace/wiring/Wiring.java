@@ -425,6 +425,7 @@ public final class Wiring {
       return new MovedStore(
           parts.positionKeeper().get().open(pipeline.name()),
           second,
+          second instanceof MongoCheckpointStore inSource ? inSource::readAtStart : second::read,
           it -> it.getCause() instanceof MongoException cause && MongoRefusals.isRefusal(cause));
     }
     return parts

@@ -178,7 +178,7 @@ class SearchCommandsTest {
       backup = search.call("GET " + position).path("_source").toString();
       products.insertOne(new Document("_id", -1));
       pipeline.until("the insert", true, () -> search.ids("products").contains("-1"));
-      pipeline.stop();
+      pipeline.terminate();
     }
     search.call("PUT " + position, backup);
     search.call("DELETE ~products/_doc/-1");

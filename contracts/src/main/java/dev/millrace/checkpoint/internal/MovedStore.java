@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.Nullable;
@@ -26,18 +27,24 @@ import org.jspecify.annotations.Nullable;
 public final class MovedStore implements CheckpointStore, AuditStore {
   private final AdoptingStore target;
   private final CheckpointStore earlier;
+  private final Supplier<Optional<Stored>> firstRead;
   private final Predicate<MillraceException> isDenial;
 
   /** Whether the earlier store has the pipeline; null until it was read. */
   private volatile @Nullable Boolean isPaired;
 
   /**
+   * @param firstRead reads the earlier store. At a start, that is the first request to its server
    * @param isDenial whether an error of the earlier store means that the user may not read it
    */
   public MovedStore(
-      AdoptingStore target, CheckpointStore earlier, Predicate<MillraceException> isDenial) {
+      AdoptingStore target,
+      CheckpointStore earlier,
+      Supplier<Optional<Stored>> firstRead,
+      Predicate<MillraceException> isDenial) {
     this.target = target;
     this.earlier = earlier;
+    this.firstRead = firstRead;
     this.isDenial = isDenial;
   }
 
@@ -56,8 +63,8 @@ public final class MovedStore implements CheckpointStore, AuditStore {
   private boolean findsPipeline() {
     try {
       // A removed pipeline leaves its term, and another program's token has none.
-      return earlier
-          .read()
+      return firstRead
+          .get()
           .filter(it ->
               it.holder().isPresent()
                   || it.checkpoint().filter(one -> !one.term().equals(Term.NONE)).isPresent())

@@ -24,7 +24,11 @@ class MovedStoreTest extends TargetPositionsContractTest {
 
   @Override
   protected CheckpointStore openStore(String pipeline) {
-    return new MovedStore(target.open(pipeline), earlier.open(pipeline), _ -> false);
+    return moved(pipeline, earlier.open(pipeline), /* isDenied= */ false);
+  }
+
+  private MovedStore moved(String pipeline, CheckpointStore from, boolean isDenied) {
+    return new MovedStore(target.open(pipeline), from, from::read, _ -> isDenied);
   }
 
   @Override
@@ -128,8 +132,7 @@ class MovedStoreTest extends TargetPositionsContractTest {
 
   @Test
   void needsAccessToTheEarlierStoreOnlyIfThatHasWrittenTheTarget() {
-    Supplier<CheckpointStore> denied =
-        () -> new MovedStore(target.open(PIPELINE), earlierAlone(), _ -> true);
+    Supplier<CheckpointStore> denied = () -> moved(PIPELINE, earlierAlone(), /* isDenied= */ true);
     earlier.isDown = true;
     runWith(denied.get());
     Term term = runWith(denied.get()).term();

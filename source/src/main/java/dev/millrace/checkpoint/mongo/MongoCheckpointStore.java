@@ -174,6 +174,16 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
   }
 
   private Begun begin(Holder holder, Consumer<Term> checkTerm) {
+    return afterServerCheck(
+        () -> translatingErrors("taking over the pipeline", () -> beginOnce(holder, checkTerm)));
+  }
+
+  /** As {@link #read}, but names the fault of an unsuitable server, as {@link #begin} does. */
+  public Optional<Stored> readAtStart() {
+    return afterServerCheck(this::read);
+  }
+
+  private <T> T afterServerCheck(Supplier<T> firstRequest) {
     try {
       if (inSource && (scanning == null || scanning.when() == Scanning.When.NEVER)) {
         // Check the server first. Otherwise Millrace would write to a server that it cannot
@@ -182,7 +192,7 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
             "reading the version and the replica set of the server",
             () -> ServerFacts.probe(client));
       }
-      return translatingErrors("taking over the pipeline", () -> beginOnce(holder, checkTerm));
+      return firstRequest.get();
     } catch (MillraceException e) {
       MillraceException explained = closed ? e : Members.withWhatToType(uri, e);
       throw scanning == null ? explained : ScanningOpener.withBothWays(explained);
