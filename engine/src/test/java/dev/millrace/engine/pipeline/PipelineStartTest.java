@@ -102,7 +102,8 @@ class PipelineStartTest {
     assertThat(start(SNAPSHOTS))
         .isEqualToNormalizingWhitespace(
             """
-            source.connect sink.identify sink.refuseOtherPipeline store.begin owners.read sink.fence
+            source.connect sink.identify sink.refuseOtherPipeline store.read
+            store.begin owners.read sink.fence
             sink.collections source.open source.copying
             owners.read owners.register owners.read
             stream.landmark store.save sink.guardWith
