@@ -123,14 +123,37 @@ class MeltanoTest {
               Document.parse(
                   "{_id: 1, email: 'private', profile: {city: 'Oslo', ssn: 'private'}}"));
       run();
-      try (Connection connection = connect();
-          Statement statement = connection.createStatement();
-          ResultSet row = statement.executeQuery("SELECT to_jsonb(it) FROM shop.users it")) {
-        assertThat(row.next()).isTrue();
-        assertThat(row.getString(1))
-            .contains("\"profile\": {\"city\": \"Oslo\"}")
-            .doesNotContain("private");
-      }
+      assertThat(user()).contains("\"profile\": {\"city\": \"Oslo\"}").doesNotContain("private");
+    }
+  }
+
+  @Test
+  void aWildcardExcludesAFieldThatDiscoveryDoesNotList() throws Exception {
+    try (MongoServers mongo = MongoServers.replicaSet()) {
+      createProject(mongo);
+      Files.writeString(
+          project.resolve("meltano.yml"),
+          firstBlock("yaml").replace("- shop-*.*", "- shop-*.*\n        - '!shop-users.*_token'"));
+      // Discovery lists only the first 300 fields of a nested object.
+      Document settings = new Document();
+      IntStream.range(0, 310).forEach(it -> settings.append("option_" + it, it));
+      mongo
+          .client()
+          .getDatabase("shop")
+          .getCollection("users")
+          .withWriteConcern(WriteConcern.MAJORITY)
+          .insertOne(new Document("settings", settings.append("api_token", "private")));
+      run();
+      assertThat(user()).contains("option_309").doesNotContain("private");
+    }
+  }
+
+  private String user() throws SQLException {
+    try (Connection connection = connect();
+        Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery("SELECT to_jsonb(it) FROM shop.users it")) {
+      assertThat(row.next()).isTrue();
+      return row.getString(1);
     }
   }
 
