@@ -178,7 +178,10 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
         () -> translatingErrors("taking over the pipeline", () -> beginOnce(holder, checkTerm)));
   }
 
-  /** As {@link #read}, but names the fault of an unsuitable server, as {@link #begin} does. */
+  /**
+   * Checks the server, and then reads the stored state. If the server is a standalone or was never
+   * initiated, the error says so and gives the command that fixes it.
+   */
   public Optional<Stored> readAtStart() {
     return afterServerCheck(this::read);
   }
