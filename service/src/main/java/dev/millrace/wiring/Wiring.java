@@ -108,7 +108,7 @@ public final class Wiring {
                 new WarningOpener(source(pipeline), edits -> checkFields(pipeline, edits))),
             SinkOpener.of(pipeline.target().traits(), context -> sink(pipeline, context))
                 .checking(new MappingCheck(this, pipeline)::requireHarmless),
-            () -> store(pipeline),
+            () -> store(pipeline, /* isForStart= */ true),
             pipeline.source().start(),
             pipeline.source().operations(),
             limits.readAheadBytes(),
@@ -397,11 +397,20 @@ public final class Wiring {
 
   /** Opens the store that a pipeline keeps its position in. */
   public CheckpointStore store(PipelineConfig pipeline) {
-    return MongoFailures.opened(
-        "the checkpoint store", () -> store(pipeline, pipeline.checkpoint()));
+    return store(pipeline, /* isForStart= */ false);
   }
 
-  private CheckpointStore store(PipelineConfig pipeline, CheckpointConfig place) {
+  /**
+   * @param isForStart whether the source must be able to replicate. Commands such as {@code status}
+   *     also read the position while a member runs as a standalone
+   */
+  private CheckpointStore store(PipelineConfig pipeline, boolean isForStart) {
+    return MongoFailures.opened(
+        "the checkpoint store", () -> store(pipeline, pipeline.checkpoint(), isForStart));
+  }
+
+  private CheckpointStore store(
+      PipelineConfig pipeline, CheckpointConfig place, boolean isForStart) {
     return switch (place) {
       case CheckpointConfig.Source s ->
           new MongoCheckpointStore(
@@ -411,21 +420,23 @@ public final class Wiring {
                   pipeline.source().scanning())
               .following(pipeline.source().scope(config.own())::includes);
       case CheckpointConfig.File f -> PositionFile.format().open(f.path(), pipeline.name());
-      case CheckpointConfig.InSink in -> storeInTarget(pipeline, in.earlier());
+      case CheckpointConfig.InSink in -> storeInTarget(pipeline, in.earlier(), isForStart);
     };
   }
 
   private CheckpointStore storeInTarget(
-      PipelineConfig pipeline, Optional<CheckpointConfig> earlier) {
+      PipelineConfig pipeline, Optional<CheckpointConfig> earlier, boolean isForStart) {
     TargetParts parts = pipeline.target().parts();
     boolean isMissingFile =
         earlier.orElse(null) instanceof CheckpointConfig.File file && !Files.exists(file.path());
     if (earlier.isPresent() && !isMissingFile && parts.positionKeeper().isPresent()) {
-      CheckpointStore second = store(pipeline, earlier.get());
+      CheckpointStore second = store(pipeline, earlier.get(), isForStart);
       return new MovedStore(
           parts.positionKeeper().get().open(pipeline.name()),
           second,
-          second instanceof MongoCheckpointStore inSource ? inSource::readAtStart : second::read,
+          isForStart && second instanceof MongoCheckpointStore inSource
+              ? inSource::readAtStart
+              : second::read,
           it -> it.getCause() instanceof MongoException cause && MongoRefusals.isRefusal(cause));
     }
     return parts

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Updates;
+import dev.millrace.cli.Ran;
 import dev.millrace.harness.Relay;
 import dev.millrace.lab.Folders;
 import dev.millrace.lab.Lab;
@@ -231,6 +232,22 @@ class SearchCommandsTest {
                 .path("_source")
                 .has("checkpoint"))
         .isFalse();
+  }
+
+  /** A member of a replica set runs as a standalone during its maintenance. */
+  @Test
+  void showsThePositionWhileTheSourceHasNoChangeStream() throws Exception {
+    try (Relay pipeline = runFile("", "snapshot: only")) {
+      assertThat(pipeline.awaitExit()).as(pipeline::said).isZero();
+    }
+    Path config = folder.resolve("millrace.yaml");
+    Files.writeString(
+        config,
+        Files.readString(config)
+            .replace(Lab.mongo().uri(database), Lab.standalone().uri(database)));
+
+    Ran shown = Ran.of(List.of("position", "show"), config.toString());
+    assertThat(shown.out()).as(shown.err()).containsPattern("position +82");
   }
 
   private Relay runFile(String checkpoint, String snapshot) throws IOException {
