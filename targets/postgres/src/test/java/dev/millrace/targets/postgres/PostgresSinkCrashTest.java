@@ -28,6 +28,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -172,6 +173,27 @@ class PostgresSinkCrashTest {
       stall(frozen, "billing", "SELECT pg_advisory_xact_lock(hashtext('millrace'))");
 
       await().ignoreExceptions().untilAsserted(() -> next.fence(new Term(1), Optional.empty()));
+    }
+  }
+
+  @Test
+  void waitsForTheStartOfAnotherPipelineThatIsSlowButWorks() throws Exception {
+    String database = Lab.freshName("waiting");
+    Lab.postgres().createDatabase(database);
+    String hasWaitedLong =
+        "SELECT 1 FROM pg_stat_activity WHERE datname = current_database() AND xact_start < now() - interval '2 s'";
+    try (Connection slow = DriverManager.getConnection(Lab.postgres().url(database));
+        Sink next =
+            target("postgres", Lab.postgres().port(), database).open(EndlessDelivery.PIPELINE)) {
+      Queries.execute(slow, "SELECT pg_advisory_lock(hashtext('millrace'))");
+
+      CompletableFuture<?> start =
+          CompletableFuture.runAsync(() -> next.fence(new Term(1), Optional.empty()));
+      await().until(() -> start.isDone() || Queries.any(slow, hasWaitedLong));
+      Queries.execute(slow, "SELECT pg_advisory_unlock_all()");
+
+      await().until(start::isDone);
+      assertThat(start).isCompleted();
     }
   }
 

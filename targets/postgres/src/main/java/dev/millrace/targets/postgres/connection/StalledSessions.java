@@ -46,6 +46,14 @@ WHERE usename = current_user AND datname = current_database() AND pid <> pg_back
 """
           .formatted(SAME_APPLICATION);
 
+  /** pg_locks shows the two halves of a bigint key in classid and objid, with an objsubid of 1. */
+  private static final String HOLDER_OF_SETUP_LOCK =
+      """
+      SELECT pid FROM pg_locks WHERE granted AND locktype = 'advisory' AND objsubid = 1
+        AND ((classid::bigint << 32) | objid::bigint) = %s
+      """
+          .formatted(SETUP_LOCK);
+
   private final String stateTable;
   private final List<String> schemas;
   private final String database;
@@ -81,14 +89,23 @@ WHERE granted AND mode <> 'AccessShareLock' AND %s AND nspname IN (%s)
    * Ends the session that holds the {@link #SETUP_LOCK} if it is stalled, whatever its pipeline.
    */
   public void endHolderOfSetupLock(Connection connection) throws SQLException {
-    // pg_locks shows the two halves of a bigint key in classid and objid, with an objsubid of 1.
-    end(
+    end(connection, HOLDER_OF_SETUP_LOCK);
+  }
+
+  /**
+   * Whether the holder of the {@link #SETUP_LOCK} has begun and ended no statement for a second.
+   * Also true for a session of another user, whose state is hidden.
+   */
+  public static boolean isSetupLockStuck(Connection connection) throws SQLException {
+    // Otherwise the transaction keeps seeing its first result from pg_stat_activity.
+    Queries.execute(connection, "SELECT pg_stat_clear_snapshot()");
+    return Queries.any(
         connection,
-"""
-SELECT pid FROM pg_locks WHERE granted AND locktype = 'advisory' AND objsubid = 1
-  AND ((classid::bigint << 32) | objid::bigint) = %s
-"""
-            .formatted(SETUP_LOCK));
+        """
+        SELECT 1 FROM pg_stat_activity WHERE datname = current_database() AND pid IN (%s)
+          AND coalesce(state_change < clock_timestamp() - interval '1 second', true)
+        """
+            .formatted(HOLDER_OF_SETUP_LOCK));
   }
 
   /**

@@ -29,11 +29,30 @@ final class PostgresLocks implements SqlLocks {
    */
   private static final Duration VACUUM_YIELDS = Duration.ofMillis(1_500);
 
+  /**
+   * With a pause of a tenth of a second, that is enough for the starts of hundreds of pipelines.
+   */
+  private static final int MOST_SETUP_ATTEMPTS = 300;
+
+  /**
+   * The short timeout finds a frozen holder. But it would also end most of the pipelines that start
+   * at once, so this waits as long as their starts take turns.
+   */
   @Override
   public void lockSetup(Connection connection) throws SQLException {
     Queries.execute(connection, shortTimeoutSql());
-    Queries.execute(
-        connection, "SELECT pg_advisory_xact_lock(%s)".formatted(StalledSessions.SETUP_LOCK));
+    String attempt =
+        "SELECT 1 WHERE pg_try_advisory_xact_lock(%s)".formatted(StalledSessions.SETUP_LOCK);
+    for (int attempts = 1; !Queries.any(connection, attempt); attempts++) {
+      if (attempts == MOST_SETUP_ATTEMPTS
+          || !maySeeLocks(connection)
+          || StalledSessions.isSetupLockStuck(connection)) {
+        Queries.execute(
+            connection, "SELECT pg_advisory_xact_lock(%s)".formatted(StalledSessions.SETUP_LOCK));
+        return;
+      }
+      Queries.execute(connection, "SELECT pg_sleep(0.1)");
+    }
   }
 
   @Override
@@ -70,11 +89,15 @@ final class PostgresLocks implements SqlLocks {
   /** Returns nothing if an administrator has revoked access to the system views. */
   private static Set<String> holders(Connection connection, String table, String condition)
       throws SQLException {
-    return Queries.any(
-            connection,
-            "SELECT 1 WHERE has_table_privilege('pg_locks', 'SELECT') AND has_table_privilege('pg_stat_activity', 'SELECT') AND has_table_privilege('pg_database', 'SELECT')")
+    return maySeeLocks(connection)
         ? Set.copyOf(Queries.texts(connection, HOLDERS + condition, table))
         : Set.of();
+  }
+
+  private static boolean maySeeLocks(Connection connection) throws SQLException {
+    return Queries.any(
+        connection,
+        "SELECT 1 WHERE has_table_privilege('pg_locks', 'SELECT') AND has_table_privilege('pg_stat_activity', 'SELECT') AND has_table_privilege('pg_database', 'SELECT')");
   }
 
   @Override
