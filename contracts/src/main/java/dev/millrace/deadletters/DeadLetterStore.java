@@ -71,6 +71,19 @@ public interface DeadLetterStore extends AutoCloseable {
   Optional<DeadLetter> find(DeadLetterId address);
 
   /**
+   * Returns those of the dead letters that still exist, in this order and without their documents.
+   *
+   * @param addresses at most {@link #PAGE}
+   * @throws MillraceException if they cannot be read
+   */
+  default List<DeadLetter> findAll(List<DeadLetterId> addresses) {
+    return addresses.stream()
+        .flatMap(it -> find(it).stream())
+        .map(DeadLetter::withoutDocument)
+        .toList();
+  }
+
+  /**
    * Deletes these dead letters, except those whose version has changed.
    *
    * @return the number of deleted ones

@@ -143,6 +143,19 @@ public abstract class DeadLetterStoreCases {
   }
 
   @Test
+  void findsSeveralDeadLettersInTheGivenOrder() {
+    deliver(sink(), bad(ORDERS, 1), bad(ORDERS, 2), bad(ORDERS, 3), bad(ITEMS, 1));
+    DeadLetterId third = new DeadLetterId(ORDERS, "3");
+    DeadLetterId item = new DeadLetterId(ITEMS, "1");
+    DeadLetterId first = new DeadLetterId(ORDERS, "1");
+
+    assertThat(box().findAll(List.of(third, new DeadLetterId(ITEMS, "2"), item, first)))
+        .allMatch(it -> it.document() == null)
+        .extracting(DeadLetter::address)
+        .containsExactly(third, item, first);
+  }
+
+  @Test
   void findsDeadLettersByIdsOfAnyTypeEvenIfHashed() {
     List<BsonValue> ids =
         List.of(

@@ -1,5 +1,9 @@
 package dev.millrace.deadletters.internal;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toList;
+
 import dev.millrace.deadletters.DeadLetter;
 import dev.millrace.deadletters.DeadLetterFilter;
 import dev.millrace.deadletters.DeadLetterId;
@@ -11,6 +15,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
@@ -102,15 +107,23 @@ public abstract class DeadLetterTable implements DeadLetterStore {
     return select(COLUMNS + "document", condition, "", this::deadLetter).stream().findFirst();
   }
 
+  /** Does what {@link #findAll} does, with one query for each collection. */
+  protected final List<DeadLetter> selectAll(List<DeadLetterId> addresses) {
+    Map<DeadLetterId, DeadLetter> found = new HashMap<>();
+    addresses.stream()
+        .collect(groupingBy(DeadLetterId::namespace, mapping(DeadLetterId::id, toList())))
+        .forEach((collection, ids) ->
+            list(where(collection, ids), "").forEach(it -> found.put(it.address(), it)));
+    return addresses.stream().map(found::get).filter(Objects::nonNull).toList();
+  }
+
   /** Returns the versions of the dead letters that these documents have, by id. */
   public final Map<String, String> versions(Namespace collection, Collection<String> ids) {
     Map<String, String> versions = new HashMap<>();
     List<String> all = List.copyOf(ids);
     for (int from = 0; from < all.size(); from += PAGE) {
       List<String> page = all.subList(from, Math.min(all.size(), from + PAGE));
-      Condition condition =
-          where(collection).and("id IN (?" + ", ?".repeat(page.size() - 1) + ")", page);
-      select("id, version", condition, "", row -> row)
+      select("id, version", where(collection, page), "", row -> row)
           .forEach(row -> versions.put(row.get(0), row.get(1)));
     }
     return versions;
@@ -138,6 +151,10 @@ public abstract class DeadLetterTable implements DeadLetterStore {
         row.get(4),
         row.get(5),
         document);
+  }
+
+  private Condition where(Namespace collection, List<String> ids) {
+    return where(collection).and("id IN (?" + ", ?".repeat(ids.size() - 1) + ")", ids);
   }
 
   private Condition where(Namespace collection) {

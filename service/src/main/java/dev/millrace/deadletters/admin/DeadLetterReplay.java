@@ -106,11 +106,9 @@ public final class DeadLetterReplay {
 
   private Outcome outcomeOf(Page portion, int limit) {
     List<DeadLetter> deadLetters = portion.deadLetters();
-    List<DeadLetter> remaining = new ArrayList<>();
+    List<DeadLetter> remaining;
     try (DeadLetterStore store = stores.get()) {
-      for (DeadLetter deadLetter : deadLetters) {
-        store.find(deadLetter.address()).map(DeadLetter::withoutDocument).ifPresent(remaining::add);
-      }
+      remaining = store.findAll(deadLetters.stream().map(DeadLetter::address).toList());
     }
     return new Outcome(
         deadLetters.size(),

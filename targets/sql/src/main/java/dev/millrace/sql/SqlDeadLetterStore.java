@@ -1,6 +1,7 @@
 package dev.millrace.sql;
 
 import dev.millrace.deadletters.DeadLetter;
+import dev.millrace.deadletters.DeadLetterId;
 import dev.millrace.deadletters.internal.DeadLetterTable;
 import dev.millrace.sql.database.Database;
 import dev.millrace.sql.database.Queries;
@@ -37,6 +38,11 @@ public final class SqlDeadLetterStore extends DeadLetterTable {
             exists(connection)
                 ? Queries.rows(connection, sql, mapper, parameters.toArray())
                 : List.of());
+  }
+
+  @Override
+  public List<DeadLetter> findAll(List<DeadLetterId> addresses) {
+    return selectAll(addresses);
   }
 
   @Override

@@ -40,6 +40,24 @@ class ManyRejectedRowsTest extends ConstraintFixture {
   }
 
   @Test
+  void findsThemInATableWhoseColumnsHaveTheNamesOfTheDryRun() {
+    connect(CountingSockets.url(Lab.postgres().uri(), schema.name()), "{}");
+    String document =
+        "{_id: %d, job: 1, errors: 1, i: 1, millrace_step: 1, 'a$block$': 1, 'a$block0$ %%s': 1}";
+    deliver(order(document.formatted(0)));
+    execute("ALTER TABLE orders ADD CHECK (id::int % 2 = 0)");
+    roundTrips.set(0);
+
+    deliver(
+        IntStream.rangeClosed(1, 400)
+            .mapToObj(i -> order(document.formatted(i)))
+            .toArray(Change[]::new));
+
+    assertThat(roundTrips).hasValueLessThan(90);
+    assertThat(letters()).hasSize(200);
+  }
+
+  @Test
   void theDryRunSeesTheSameValuesAsAWrite() {
     connect(CountingSockets.url(Lab.postgres().uri(), schema.name()), "{}");
     String document =
