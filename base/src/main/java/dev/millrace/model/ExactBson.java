@@ -10,6 +10,7 @@ import org.bson.BsonBinaryReader;
 import org.bson.BsonBinaryWriter;
 import org.bson.BsonDocument;
 import org.bson.BsonNull;
+import org.bson.BsonObjectId;
 import org.bson.BsonReader;
 import org.bson.BsonType;
 import org.bson.BsonValue;
@@ -20,6 +21,7 @@ import org.bson.codecs.DecoderContext;
 import org.bson.codecs.EncoderContext;
 import org.bson.io.BasicOutputBuffer;
 import org.bson.io.ByteBufferBsonInput;
+import org.bson.types.ObjectId;
 
 /**
  * Decodes BSON so that encoding it gives the same bytes, as an {@code _id} that returns to MongoDB
@@ -39,6 +41,11 @@ public final class ExactBson {
 
   /** Decodes a value exactly. The result does not refer to the original array. */
   public static BsonValue value(RawValue value) {
+    if (value.type() == BsonType.OBJECT_ID.getValue()) {
+      // The usual _id needs no decoder.
+      return new BsonObjectId(
+          new ObjectId(ByteBuffer.wrap(value.bytes(), value.offset(), value.length())));
+    }
     return Objects.requireNonNull(document(value.inDocument()).get(""));
   }
 

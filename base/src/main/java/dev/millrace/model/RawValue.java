@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.Objects;
 import org.bson.BsonBinaryReader;
 import org.bson.BsonDocument;
+import org.bson.BsonObjectId;
 import org.bson.BsonType;
 import org.bson.BsonValue;
 import org.bson.codecs.BsonDocumentCodec;
@@ -34,6 +35,11 @@ public record RawValue(byte type, byte[] bytes, int offset, int length) {
 
   /** Encodes a value into a new array. {@link #toValue} reverses this. */
   public static RawValue of(BsonValue value) {
+    if (value instanceof BsonObjectId id) {
+      // The usual _id needs no encoder.
+      byte[] bytes = id.getValue().toByteArray();
+      return new RawValue((byte) BsonType.OBJECT_ID.getValue(), bytes, 0, bytes.length);
+    }
     byte[] alone = of(new BsonDocument("", value)).bytes;
     return new RawValue(
         alone[4], alone, WRAPPED_VALUE_OFFSET, alone.length - WRAPPED_VALUE_OFFSET - 1);

@@ -165,6 +165,12 @@ final class ParallelScan implements AutoCloseable {
     /** The current phase: comparing the documents, or looking for rows without a document. */
     private Progress.Part part = Progress.Part.DOCUMENTS;
 
+    /**
+     * The keys of a collection that fits into one page. Their documents were just seen, so their
+     * rows need no second query. That halves the requests for thousands of small collections.
+     */
+    private Set<String> withDocuments = Set.of();
+
     private int openSteps;
 
     /** The number of documents or rows that the current {@code part} has checked. */
@@ -183,7 +189,7 @@ final class ParallelScan implements AutoCloseable {
           () -> end.applyTo(source.read(chunk), chunk, source),
           outcome -> {
             switch (outcome) {
-              case Outcome.Rows page -> compare(entry, page);
+              case Outcome.Rows page -> compare(entry, page, after == null);
               case Outcome.Gone gone ->
                   leaveOut(", because it was dropped or renamed during the comparison");
               case Outcome.Refused refused -> leaveOut(": " + refused.reason());
@@ -192,7 +198,7 @@ final class ParallelScan implements AutoCloseable {
           });
     }
 
-    private void compare(Entry.Copyable entry, Outcome.Rows page) {
+    private void compare(Entry.Copyable entry, Outcome.Rows page, boolean isFirst) {
       if (!page.complete() && page.last() != null) {
         readDocuments(entry, page.last(), 1 + page.bytes() / Math.max(1, page.count()));
       }
@@ -201,6 +207,9 @@ final class ParallelScan implements AutoCloseable {
           page.bytes(),
           () -> scan.compare(page),
           keys -> {
+            if (isFirst && page.complete()) {
+              withDocuments = keys;
+            }
             documents += page.count();
             advance(page.count(), entry.rows());
           });
@@ -225,8 +234,12 @@ final class ParallelScan implements AutoCloseable {
             if (keys.size() >= MAX_ROWS) {
               readKeys(keys.getLast(), estimated);
             }
-            if (!keys.isEmpty()) {
-              submitStep(0, () -> scan.lookForDocuments(keys), count -> advance(count, estimated));
+            List<String> unseen = keys.stream().filter(it -> !withDocuments.contains(it)).toList();
+            if (unseen.isEmpty()) {
+              advance(keys.size(), estimated);
+            } else {
+              submitStep(
+                  0, () -> scan.lookForDocuments(unseen), _ -> advance(keys.size(), estimated));
             }
           });
     }

@@ -49,6 +49,8 @@ import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -70,6 +72,9 @@ public final class SqlTableView implements OwnedTables {
   /** The number of keys in one query, within every database's limit for parameters. */
   private static final int KEYS_AT_ONCE = 500;
 
+  /** {@link #KEYS_AT_ONCE} rows of this size are one batch of {@link RowBatches}. */
+  private static final long SMALL_ROW_BYTES = 8 << 10;
+
   private static final String DOCUMENT = "CAST(document AS TEXT)";
 
   /** The index of the first field column in a result, after id, document and version. */
@@ -90,6 +95,9 @@ public final class SqlTableView implements OwnedTables {
    * values all fit their columns. {@link #missingValues} need not convert them again.
    */
   private final Set<RawValue> fitting = new HashSet<>();
+
+  /** The collections in which most of the rows that were last measured are not small. */
+  private final Set<Namespace> withLargeRows = new HashSet<>();
 
   private boolean isShowingRows;
 
@@ -485,13 +493,40 @@ public final class SqlTableView implements OwnedTables {
           table.ifPresent(it -> it.texts().clear());
           for (int at = 0; table.isPresent() && at < all.size(); at += KEYS_AT_ONCE) {
             List<String> some = all.subList(at, Math.min(all.size(), at + KEYS_AT_ONCE));
-            RowBatches.read(
-                table.get().name(),
-                sizes(connection, table.get(), some),
-                batch -> rows(connection, table.get(), batch, shown));
+            show(connection, namespace, table.get(), some, shown);
           }
           return true;
         });
+  }
+
+  /** Reads the small rows at once. The others are measured first, so that they fit into memory. */
+  private void show(
+      Connection connection, Namespace namespace, Found table, List<String> keys, Shown shown)
+      throws SQLException {
+    Set<String> unread = new LinkedHashSet<>(keys);
+    if (table.children().isEmpty()
+        && table.columns().hasUniqueId()
+        && !withLargeRows.contains(namespace)) {
+      Map<String, Long> limits = new LinkedHashMap<>();
+      keys.forEach(it -> limits.put(it, SMALL_ROW_BYTES));
+      RowBatches.read(
+          table.name(),
+          limits,
+          batch -> unread.removeAll(rows(connection, table, batch, /* onlySmall= */ true, shown)));
+    }
+    if (unread.isEmpty()) {
+      return;
+    }
+    Map<String, Long> sizes = sizes(connection, table, List.copyOf(unread));
+    if (sizes.values().stream().filter(it -> it > SMALL_ROW_BYTES).count() > keys.size() / 2) {
+      withLargeRows.add(namespace);
+    } else {
+      withLargeRows.remove(namespace);
+    }
+    RowBatches.read(
+        table.name(),
+        sizes,
+        batch -> rows(connection, table, batch, /* onlySmall= */ false, shown));
   }
 
   private Map<String, Long> sizes(Connection connection, Found table, List<String> keys)
@@ -504,20 +539,28 @@ public final class SqlTableView implements OwnedTables {
     return sizes.bytes();
   }
 
-  private void rows(Connection connection, Found table, List<String> keys, Shown shown)
+  /** Returns the keys of the rows that it has shown. */
+  private Set<String> rows(
+      Connection connection, Found table, List<String> keys, boolean onlySmall, Shown shown)
       throws SQLException {
     Optional<List<FieldColumn>> read = columnsToRead(connection, table);
     DocumentParts parts = new DocumentParts(database.dialect(), read.orElse(List.of()));
     // Read the document as bytes: a String can be twice as large, and would only be parsed.
-    String sql =
-        "SELECT id, %s, %s%s FROM %s WHERE %s AND id IN (%s)"
+    List<String> own =
+        List.of("id", DOCUMENT, table.columns().versioned() ? "version" : "CAST(NULL AS TEXT)");
+    String from =
+        "%s WHERE %s AND id IN (%s)"
             .formatted(
-                DOCUMENT,
-                table.columns().versioned() ? "version" : "NULL",
-                StoredCells.selected(database.dialect(), read),
                 quoted(table),
                 notDeletedCondition(table),
                 String.join(", ", Collections.nCopies(keys.size(), "?")));
+    String sql =
+        onlySmall
+            ? RowSizes.selectSmall(
+                database.dialect(), own, read, from, keys.size(), SMALL_ROW_BYTES)
+            : "SELECT %s%s FROM %s"
+                .formatted(
+                    String.join(", ", own), StoredCells.selected(database.dialect(), read), from);
     List<Map<String, List<ChildTableView.Element>>> items = new ArrayList<>();
     for (ChildTableView child : table.children()) {
       items.add(child.read(connection, keys));
@@ -548,6 +591,7 @@ public final class SqlTableView implements OwnedTables {
       }
     }
     orphans.forEach(shown::orphans);
+    return seen;
   }
 
   /**

@@ -126,6 +126,32 @@ public abstract class TableViewCases {
   }
 
   @Test
+  void returnsEachRowOnceWhateverItsSize() {
+    List<BsonDocument> documents =
+        IntStream.range(0, 1_600)
+            .mapToObj(id -> {
+              boolean isLarge = id % 100 == 0 || (id >= 400 && id < 1_100);
+              return doc(id).append("pad", new BsonString("x".repeat(isLarge ? 9_000 : 10)));
+            })
+            .toList();
+    deliver(
+        sink(false),
+        documents.stream().map(it -> source.insert(ORDERS, it)).toArray(Change[]::new));
+    List<BsonDocument> shown = new ArrayList<>();
+
+    view(false)
+        .rows(
+            ORDERS,
+            IntStream.range(0, 1_601).mapToObj(Integer::toString).toList(),
+            (key, json, version) ->
+                shown.add(place().parse(new String(json, StandardCharsets.UTF_8))));
+
+    assertThat(shown)
+        .hasSameSizeAs(documents)
+        .hasSameElementsAs(documents.stream().map(place()::asHeld).toList());
+  }
+
+  @Test
   void leavesOutRowsMarkedAsDeleted() {
     Sink sink = sink(true);
     deliver(sink, inserts(ORDERS, 0, 3));

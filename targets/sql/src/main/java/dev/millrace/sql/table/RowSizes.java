@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Asks the database how large some rows are, together with their child rows. It measures values as
@@ -44,7 +45,7 @@ public final class RowSizes {
     lengths.add(String.valueOf(ROW_BYTES + CELL_BYTES * columns.size()));
     lengths.add(length(text));
     columns.stream()
-        .filter(it -> it.type() == ColumnType.TEXT || it.type().isBytes())
+        .filter(RowSizes::canBeLarge)
         .forEach(it -> lengths.add(length(dialect.columnValues().selected(it))));
     ManyIds.select(
         connection,
@@ -53,6 +54,46 @@ public final class RowSizes {
         keys,
         "GROUP BY " + key,
         row -> bytes.merge(row.getString(1), row.getLong(2), Long::sum));
+  }
+
+  private static boolean canBeLarge(FieldColumn column) {
+    return column.type() == ColumnType.TEXT || column.type().isBytes();
+  }
+
+  /**
+   * Returns a query that leaves out the rows above {@code mostBytes}. It converts each value to
+   * text once, whereas {@link #add} and a later read do that twice.
+   *
+   * @param own expressions, after which the result has {@link StoredCells#selected}
+   * @param from the table and a condition, which at most {@code mostRows} rows fulfil
+   */
+  public static String selectSmall(
+      Dialect dialect,
+      List<String> own,
+      Optional<List<FieldColumn>> fields,
+      String from,
+      int mostRows,
+      long mostBytes) {
+    List<FieldColumn> columns = fields.orElse(List.of());
+    List<String> values = new ArrayList<>();
+    List<String> lengths = new ArrayList<>();
+    lengths.add(String.valueOf(ROW_BYTES + CELL_BYTES * columns.size()));
+    for (String value : own) {
+      // A user can have changed the type of such a column.
+      lengths.add(length("CAST(v%s AS TEXT)".formatted(values.size())));
+      values.add(value + " AS v" + values.size());
+    }
+    for (FieldColumn column : columns) {
+      if (canBeLarge(column)) {
+        lengths.add(length("v" + values.size()));
+      }
+      values.add(dialect.columnValues().selected(column) + " AS v" + values.size());
+    }
+    fields.ifPresent(
+        any -> values.add(dialect.columnValues().selectedMismatches() + " AS misfits"));
+    // The limit keeps the planner from merging the two queries.
+    return "SELECT * FROM (SELECT %s FROM %s LIMIT %s) AS converted WHERE %s <= %s"
+        .formatted(String.join(", ", values), from, mostRows, total(lengths), mostBytes);
   }
 
   private static String length(String value) {
