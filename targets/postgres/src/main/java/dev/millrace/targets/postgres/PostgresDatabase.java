@@ -104,13 +104,13 @@ final class PostgresDatabase implements SideDatabase {
     this.session = session;
     this.guard = new SilenceGuard(() -> this.session, name);
     this.stalled = new StalledSessions(dialect, dialect.schemas(), name);
-    int sideConnections = config.snapshotConnections() - 1;
-    this.readers = new Readers(url, pipeline, config.readAheadConnections(), sideConnections);
+    this.readers =
+        new Readers(url, pipeline, config.readAheadConnections(), config.sharedConnections());
     this.sides =
         new SideConnections(
             name,
             pipeline,
-            sideConnections,
+            config.sideConnections(),
             () -> openSide(config, pipeline),
             readers::leaveToSnapshot);
     this.statements = new PipelinedStatements(session.driver(), sides, readers::cancelReads);

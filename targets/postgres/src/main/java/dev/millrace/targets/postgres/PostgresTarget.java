@@ -29,6 +29,7 @@ import dev.millrace.targets.TargetTraits;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.postgres.connection.PostgresUrl;
 import dev.millrace.targets.postgres.dialect.PostgresDialect;
+import dev.millrace.targets.postgres.readahead.Readers;
 import dev.millrace.targets.postgres.rows.ServerEncoding;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +41,7 @@ import java.util.OptionalInt;
  *
  * @param url {@code postgresql://host:5432/database}; a user and password in it are secrets
  * @param login overrides the one in the URL
- * @param snapshotConnections how many connections write a snapshot at most
+ * @param snapshotConnections how many connections write a snapshot at most; empty for the default
  * @param recordsSchema the schema of Millrace's own tables
  * @param readAheadConnections how many connections read ahead at most; empty for the default
  */
@@ -49,7 +50,7 @@ public record PostgresTarget(
     Optional<DatabaseLogin> login,
     String schema,
     TableOptions tables,
-    int snapshotConnections,
+    OptionalInt snapshotConnections,
     String recordsSchema,
     OptionalInt readAheadConnections)
     implements SqlTarget {
@@ -62,13 +63,30 @@ public record PostgresTarget(
       String schema,
       TableOptions tables,
       int snapshotConnections) {
-    this(url, login, schema, tables, snapshotConnections, schema, OptionalInt.empty());
+    this(
+        url,
+        login,
+        schema,
+        tables,
+        OptionalInt.of(snapshotConnections),
+        schema,
+        OptionalInt.empty());
   }
 
   /** With the default number of connections. */
   public PostgresTarget(
       Secret url, Optional<DatabaseLogin> login, String schema, TableOptions tables) {
-    this(url, login, schema, tables, USUAL_SNAPSHOT_CONNECTIONS);
+    this(url, login, schema, tables, OptionalInt.empty(), schema, OptionalInt.empty());
+  }
+
+  /** How many connections write a snapshot beside the main one. */
+  int sideConnections() {
+    return snapshotConnections.orElse(USUAL_SNAPSHOT_CONNECTIONS) - 1;
+  }
+
+  /** How many connections a snapshot and reading ahead share, unless the latter has its own. */
+  int sharedConnections() {
+    return snapshotConnections.isPresent() ? sideConnections() : Readers.MOST_BY_DEFAULT;
   }
 
   PostgresDialect dialect(ServerEncoding encoding) {

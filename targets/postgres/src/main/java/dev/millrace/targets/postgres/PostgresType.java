@@ -59,7 +59,7 @@ public final class PostgresType implements TargetType {
               "the most connections that [read ahead](#tables-that-outgrow-memory) while writes wait for storage, 0 to 32.",
               0,
               32)
-          .defaultsTo("one less than `snapshot_connections`; 0 behind a pooler");
+          .defaultsTo("as many as help, up to 16; 0 behind a pooler");
 
   @Override
   public String name() {
@@ -119,7 +119,7 @@ public final class PostgresType implements TargetType {
         settings.get(SCHEMA),
         TableOptions.in(settings, pipeline.severalDatabases())
             .with(ColumnOptions.in(settings, NamedTypes.ACCEPTED)),
-        settings.get(SNAPSHOT_CONNECTIONS),
+        settings.find(SNAPSHOT_CONNECTIONS).map(OptionalInt::of).orElse(OptionalInt.empty()),
         settings.find(RECORDS_SCHEMA).orElse(settings.get(SCHEMA)),
         settings.find(READ_AHEAD_CONNECTIONS).map(OptionalInt::of).orElse(OptionalInt.empty()));
   }

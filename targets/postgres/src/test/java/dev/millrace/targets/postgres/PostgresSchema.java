@@ -92,7 +92,7 @@ final class PostgresSchema implements FreshDatabase {
         Optional.empty(),
         name,
         tables,
-        PostgresTarget.USUAL_SNAPSHOT_CONNECTIONS,
+        OptionalInt.empty(),
         records,
         OptionalInt.empty());
   }

@@ -77,6 +77,7 @@ class ReadAheadTest {
   private Sink sink;
   private int port = Lab.postgres().port();
   private String tables = "{}";
+  private OptionalInt snapshotConnections = OptionalInt.empty();
   private OptionalInt readers = OptionalInt.empty();
 
   @AfterEach
@@ -99,7 +100,7 @@ class ReadAheadTest {
                 Optional.empty(),
                 schema.name(),
                 settings(tables),
-                PostgresTarget.USUAL_SNAPSHOT_CONNECTIONS,
+                snapshotConnections,
                 schema.name(),
                 readers)
             .open(schema.name());
@@ -194,7 +195,7 @@ class ReadAheadTest {
   }
 
   @Test
-  void usesAsManyConnectionsAsASnapshotAndClosesThemWithTheSink() {
+  void beginsWithThreeReadersAndClosesThemWithTheSink() {
     start(-1);
     sendWithHeldReaders(3);
     assertThat(sessions("true")).hasSize(4);
@@ -204,7 +205,8 @@ class ReadAheadTest {
   }
 
   @Test
-  void leavesItsConnectionsToASnapshot() {
+  void leavesItsConnectionsToASnapshotIfASettingLimitsThem() {
+    snapshotConnections = OptionalInt.of(4);
     start(-1);
     Delivery delivery = sendWithHeldReaders(3);
     release("writer");

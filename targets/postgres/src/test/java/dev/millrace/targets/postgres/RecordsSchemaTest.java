@@ -54,7 +54,13 @@ class RecordsSchemaTest extends ColumnFixture {
 
   private static PostgresTarget target(String url, String tables, String recordsSchema) {
     return new PostgresTarget(
-        new Secret(url), Optional.empty(), tables, RELATED, 1, recordsSchema, OptionalInt.empty());
+        new Secret(url),
+        Optional.empty(),
+        tables,
+        RELATED,
+        OptionalInt.of(1),
+        recordsSchema,
+        OptionalInt.empty());
   }
 
   private static void start(PostgresTarget target) {

@@ -13,9 +13,18 @@ import java.util.List;
  * @param quotedName with the schema
  * @param keyColumn the column that has the key; an index begins with it
  * @param isHistory whether only the row without {@code valid_to} is of interest
+ * @param mostReaders for how many readers at once the server has enough locks
  */
-record KeyedTable(String quotedName, String keyColumn, boolean isHistory) {
+record KeyedTable(String quotedName, String keyColumn, boolean isHistory, int mostReaders) {
   static final Duration TIME_LIMIT = Duration.ofSeconds(5);
+
+  KeyedTable(String quotedName, String keyColumn, boolean isHistory) {
+    this(quotedName, keyColumn, isHistory, Integer.MAX_VALUE);
+  }
+
+  KeyedTable forAtMost(int readers) {
+    return new KeyedTable(quotedName, keyColumn, isHistory, readers);
+  }
 
   /**
    * These settings end with the transaction, so they also suit a pooler. The plan must use the

@@ -11,7 +11,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,17 +30,18 @@ record KeyedTables(Dialect dialect, TableName template, int readers) {
    */
   private static final String READABLE =
       """
-      SELECT u.name FROM unnest(?::text[], ?::text[]) AS u(name, key_column)
+      SELECT u.name, (
+        WITH RECURSIVE part (id) AS (
+          SELECT to_regclass(u.name)::oid UNION SELECT inhrelid FROM pg_inherits JOIN part ON inhparent = id)
+        SELECT CASE WHEN count(*) = 1 THEN 2147483647 ELSE floor(
+          current_setting('max_locks_per_transaction')::bigint * current_setting('max_connections')::integer
+            / 8 / sum(1 + (SELECT count(*) FROM pg_index WHERE indrelid = id)))::integer END
+        FROM part) AS most_readers
+      FROM unnest(?::text[], ?::text[]) AS u(name, key_column)
       WHERE has_table_privilege(to_regclass(u.name), 'SELECT') AND EXISTS (
         SELECT 1 FROM pg_index i JOIN pg_attribute a ON a.attrelid = i.indrelid AND a.attnum = i.indkey[0]
         WHERE i.indrelid = to_regclass(u.name) AND i.indisvalid AND i.indpred IS NULL AND a.attname = u.key_column
           AND a.atttypid IN ('text'::regtype, 'varchar'::regtype) AND i.indcollation[0] = a.attcollation)
-      AND (
-        WITH RECURSIVE part (id) AS (
-          SELECT to_regclass(u.name)::oid UNION SELECT inhrelid FROM pg_inherits JOIN part ON inhparent = id)
-        SELECT count(*) = 1 OR sum(1 + (SELECT count(*) FROM pg_index WHERE indrelid = id)) * ?::integer * 8
-          <= current_setting('max_locks_per_transaction')::integer * current_setting('max_connections')::integer
-        FROM part)
       """;
 
   /** Returns an entry for each collection, with the tables that can be read by key. */
@@ -63,9 +63,13 @@ record KeyedTables(Dialect dialect, TableName template, int readers) {
       }
       found.put(collection, tables);
     }
-    Set<String> readable =
-        readable(connection, found.values().stream().flatMap(List::stream).toList());
-    found.values().forEach(tables -> tables.removeIf(it -> !readable.contains(it.quotedName())));
+    Map<String, Integer> most =
+        mostReaders(connection, found.values().stream().flatMap(List::stream).toList());
+    found.replaceAll((collection, tables) ->
+        tables.stream()
+            .map(it -> it.forAtMost(most.getOrDefault(it.quotedName(), 0)))
+            .filter(it -> it.mostReaders() >= Math.max(1, readers))
+            .toList());
     return found;
   }
 
@@ -75,15 +79,15 @@ record KeyedTables(Dialect dialect, TableName template, int readers) {
         dialect.quoted(table.name()), isHistory ? "id" : ChildTables.PARENT, isHistory);
   }
 
-  private Set<String> readable(Connection connection, List<KeyedTable> tables) throws SQLException {
-    Set<String> names = new HashSet<>();
+  private Map<String, Integer> mostReaders(Connection connection, List<KeyedTable> tables)
+      throws SQLException {
+    Map<String, Integer> most = new HashMap<>();
     Queries.select(
         connection,
         READABLE,
-        row -> names.add(row.getString(1)),
+        row -> most.put(row.getString(1), row.getInt(2)),
         tables.stream().map(KeyedTable::quotedName).toArray(String[]::new),
-        tables.stream().map(KeyedTable::keyColumn).toArray(String[]::new),
-        readers);
-    return names;
+        tables.stream().map(KeyedTable::keyColumn).toArray(String[]::new));
+    return most;
   }
 }

@@ -48,17 +48,21 @@ public final class PostgresReadAhead implements ReadAhead {
   private final KeyedTables tables;
   private final Readers readers;
   private final ReadAheadPolicy policy = new ReadAheadPolicy(System::nanoTime);
+  private final ReaderCount count = new ReaderCount(System::nanoTime);
 
   /** Bursts of changes can start reading ahead every minute, which must not fill the log. */
   private final Set<String> reported = new HashSet<>();
 
   private long renewedAtNanos;
 
+  /** The number that {@code readers} was last told to have. */
+  private int wanted = Readers.FIRST;
+
   public PostgresReadAhead(
       Database main, Supplier<PostgresSession> session, TableName template, Readers readers) {
     this.main = main;
     this.session = session;
-    this.tables = new KeyedTables(main.dialect(), template, readers.most());
+    this.tables = new KeyedTables(main.dialect(), template, readers.first());
     this.probe = new StorageProbe(main, tables);
     this.readers = readers;
   }
@@ -97,15 +101,21 @@ public final class PostgresReadAhead implements ReadAhead {
       if (readers.count() > 0) {
         findTables();
       }
+      if (policy.isOn()) {
+        followCount();
+      }
       beganAtNanos = System.nanoTime();
     }
 
     @Override
     public void afterCommit() {
       readers.queue.remove(queued);
-      policy
-          .written(role, keys.rows(), System.nanoTime() - beganAtNanos, readers.takeReadNanos())
-          .ifPresent(this::end);
+      long writeNanos = System.nanoTime() - beganAtNanos;
+      long readNanos = readers.takeReadNanos();
+      policy.written(role, keys.rows(), writeNanos, readNanos).ifPresent(this::end);
+      if (policy.isOn() && role == Role.WITH_READERS) {
+        count.written(keys.rows(), writeNanos, readNanos);
+      }
     }
 
     private void end(End end) {
@@ -120,6 +130,9 @@ public final class PostgresReadAhead implements ReadAhead {
     long waitNanos = attempt(() -> probe.waitNanos(keys)).orElse(0L);
     policy.probed(waitNanos, keys.rows());
     if (policy.isOn()) {
+      count.restart();
+      wanted = count.wanted();
+      readers.want(wanted);
       readers.queue.limitRows(
           (int) Math.min(MOST_ROWS_OF_READ, READ_NANOS / waitNanos),
           attempt(probe::cachePages).orElse(0L) / CACHE_PAGES_FOR_ROW);
@@ -130,14 +143,28 @@ public final class PostgresReadAhead implements ReadAhead {
     }
   }
 
+  private void followCount() {
+    int next = Math.min(count.wanted(), readers.queue.mostReaders());
+    if (next != wanted) {
+      wanted = next;
+      readers.want(next);
+      openMissing();
+      LOG.debug("{}: reading ahead over {} connections", main.name(), readers.count());
+    }
+  }
+
   private boolean isRenewalDue() {
     return System.nanoTime() - renewedAtNanos >= RENEWAL_NANOS;
   }
 
-  /** Opens the readers that are missing, and returns a sentence on the result. */
   private String renew() {
     renewedAtNanos = System.nanoTime();
     readers.queue.forgetTables();
+    return openMissing();
+  }
+
+  /** Returns a sentence on the result. */
+  private String openMissing() {
     int missing = readers.missing(session.get().isPooled());
     if (missing <= 0) {
       return "To let Millrace read ahead over further connections, set `read_ahead_connections: 3`";
@@ -146,10 +173,7 @@ public final class PostgresReadAhead implements ReadAhead {
     if (spare <= 0) {
       return "Millrace cannot read ahead over further connections, because " + Reader.NO_ROOM;
     }
-    if (spare < missing) {
-      readers.reportFewer(Reader.NO_ROOM);
-    }
-    readers.open(Math.min(spare, missing));
+    readers.open(missing, spare);
     return "Millrace reads ahead over further connections";
   }
 

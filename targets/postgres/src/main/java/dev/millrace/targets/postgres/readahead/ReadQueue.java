@@ -102,6 +102,15 @@ final class ReadQueue {
     notifyAll();
   }
 
+  /** For how many readers the locks of each known table suffice. */
+  synchronized int mostReaders() {
+    return tables.values().stream()
+        .flatMap(List::stream)
+        .mapToInt(KeyedTable::mostReaders)
+        .min()
+        .orElse(Integer.MAX_VALUE);
+  }
+
   /** Leaves a table out until the tables are found again. */
   synchronized void skip(KeyedTable table) {
     tables.replaceAll((name, all) -> all.stream().filter(it -> !it.equals(table)).toList());

@@ -10,6 +10,10 @@ import dev.millrace.targets.postgres.transaction.ConnectionLimits;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +39,14 @@ final class Reader implements AutoCloseable {
 
   static final String NO_ROOM = "the server, the database, the role or the pooler has few left";
 
+  /**
+   * The readers of a database connect one after the other, and each counts the sessions before the
+   * next begins. Otherwise several pipelines could together take all that the server has left.
+   */
+  private static final Map<String, Lock> CONNECTING = new ConcurrentHashMap<>();
+
   private final PostgresUrl url;
+  private final int leftToOthers;
   private final ReadQueue queue;
   private final LongConsumer readNanos;
   private final Consumer<String> lost;
@@ -44,6 +55,7 @@ final class Reader implements AutoCloseable {
   private volatile boolean isClosed;
 
   /**
+   * @param leftToOthers the reader ends if fewer connections are spare
    * @param readNanos gets the server's time for each read
    * @param lost gets the reason if the reader ends although it has work
    */
@@ -51,10 +63,12 @@ final class Reader implements AutoCloseable {
       String name,
       PostgresUrl url,
       ReadQueue queue,
+      int leftToOthers,
       LongConsumer readNanos,
       Consumer<String> lost) {
     this.url = url;
     this.queue = queue;
+    this.leftToOthers = leftToOthers;
     this.readNanos = readNanos;
     this.lost = lost;
     this.thread =
@@ -71,12 +85,9 @@ final class Reader implements AutoCloseable {
 
   private void run() {
     try {
-      PostgresSession opened = PostgresSession.openQuietly(url);
-      session = opened;
-      opened.driver().setNetworkTimeout(Runnable::run, (int) LONGEST_SILENCE.toMillis());
-      opened.driver().setAutoCommit(true);
-      if (!isClosed) {
-        readWhileNeeded(opened);
+      PostgresSession opened = connect();
+      if (opened != null) {
+        readWhileNeeded(opened.driver());
       }
     } catch (MillraceException e) {
       report(e.failure());
@@ -89,21 +100,41 @@ final class Reader implements AutoCloseable {
     }
   }
 
-  private void readWhileNeeded(PostgresSession opened) throws SQLException, InterruptedException {
-    if (opened.isPoolExhausted()) {
+  /** Returns null if the server has no room for this reader, or it was closed meanwhile. */
+  private @Nullable PostgresSession connect() throws SQLException, InterruptedException {
+    Lock turn = CONNECTING.computeIfAbsent(url.shown(), any -> new ReentrantLock());
+    turn.lockInterruptibly();
+    try {
+      PostgresSession opened = PostgresSession.openQuietly(url);
+      session = opened;
+      opened.driver().setNetworkTimeout(Runnable::run, (int) LONGEST_SILENCE.toMillis());
+      opened.driver().setAutoCommit(true);
+      if (!isClosed && !opened.isPoolExhausted() && hasRoom(opened.driver())) {
+        return opened;
+      }
       report(NO_ROOM);
-      return;
+      close();
+      return null;
+    } finally {
+      turn.unlock();
     }
-    while (ConnectionLimits.spareOutsideTransaction(opened.driver()) >= 0) {
+  }
+
+  private boolean hasRoom(Connection connection) throws SQLException {
+    return ConnectionLimits.spareOutsideTransaction(connection) >= leftToOthers;
+  }
+
+  private void readWhileNeeded(Connection connection) throws SQLException, InterruptedException {
+    do {
       long checkedAt = System.nanoTime();
       while (System.nanoTime() - checkedAt < CHECKS_ROOM_NANOS) {
         ReadQueue.Read read = queue.take(LONGEST_IDLE);
         if (read == null) {
           return;
         }
-        run(opened.driver(), read);
+        run(connection, read);
       }
-    }
+    } while (hasRoom(connection));
     report(NO_ROOM);
   }
 

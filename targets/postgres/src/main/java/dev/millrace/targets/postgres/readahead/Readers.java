@@ -1,6 +1,7 @@
 package dev.millrace.targets.postgres.readahead;
 
 import dev.millrace.targets.postgres.connection.PostgresUrl;
+import dev.millrace.targets.postgres.transaction.ConnectionLimits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +15,11 @@ import org.slf4j.LoggerFactory;
 public final class Readers implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Readers.class);
 
+  /** The number of readers that is known to help if any number does. */
+  static final int FIRST = 3;
+
+  public static final int MOST_BY_DEFAULT = 16;
+
   private static final Duration CANCEL_WAIT = Duration.ofMillis(100);
 
   /** After these attempts, DDL treats a reader like any other session that has a lock. */
@@ -23,47 +29,58 @@ public final class Readers implements AutoCloseable {
   private final PostgresUrl url;
   private final String pipeline;
   private final OptionalInt configured;
-  private final int sideConnections;
+  private final int sharedConnections;
   private final List<Reader> all = new ArrayList<>();
   private final AtomicLong readNanos = new AtomicLong();
   private final AtomicBoolean hasReportedFewer = new AtomicBoolean();
   private int usedBySnapshot;
+  private int wanted = FIRST;
   private boolean isClosed;
 
   /**
    * @param configured the user's limit
-   * @param sideConnections without that limit, readers share this many connections with snapshots
+   * @param sharedConnections without that limit, readers share this many connections with snapshots
    */
-  public Readers(PostgresUrl url, String pipeline, OptionalInt configured, int sideConnections) {
+  public Readers(PostgresUrl url, String pipeline, OptionalInt configured, int sharedConnections) {
     this.url = url;
     this.pipeline = pipeline;
     this.configured = configured;
-    this.sideConnections = sideConnections;
+    this.sharedConnections = sharedConnections;
   }
 
   boolean areTurnedOff() {
     return configured.equals(OptionalInt.of(0));
   }
 
-  int most() {
-    return configured.orElse(sideConnections);
+  /** The number of readers with which reading ahead begins. */
+  int first() {
+    return configured.orElse(Math.min(FIRST, sharedConnections));
+  }
+
+  /** Sets the number of readers, unless the user has. Closes any beyond it, but opens none. */
+  synchronized void want(int count) {
+    wanted = count;
+    shrinkTo(limit());
+  }
+
+  private int limit() {
+    return configured.orElse(Math.min(wanted, sharedConnections - usedBySnapshot));
   }
 
   /** Whether a snapshot has all the connections that readers would share with it. */
   synchronized boolean waitForSnapshot() {
-    return configured.isEmpty() && usedBySnapshot > 0 && usedBySnapshot == sideConnections;
+    return configured.isEmpty() && usedBySnapshot > 0 && usedBySnapshot == sharedConnections;
   }
 
   /** Closes readers to make room for the connections that a snapshot has or is about to open. */
   public synchronized void leaveToSnapshot(int connections) {
     usedBySnapshot = connections;
-    shrinkTo(configured.orElse(sideConnections - connections));
+    shrinkTo(limit());
   }
 
   /** Returns how many more readers the limit allows. */
   synchronized int missing(boolean isPooled) {
-    int limit = configured.orElse(isPooled ? 0 : sideConnections - usedBySnapshot);
-    return isClosed ? 0 : limit - count();
+    return isClosed || (isPooled && configured.isEmpty()) ? 0 : limit() - count();
   }
 
   synchronized int count() {
@@ -71,14 +88,25 @@ public final class Readers implements AutoCloseable {
     return all.size();
   }
 
-  /** Starts this many readers, which connect in the background. */
-  synchronized void open(int count) {
-    for (int i = 0; i < count && !isClosed; i++) {
+  /**
+   * Starts readers, which connect in the background. Those beyond the first ones take at most half
+   * of the spare connections, so that another pipeline still finds some.
+   *
+   * @param spare see {@link ConnectionLimits#spare}
+   */
+  synchronized void open(int count, int spare) {
+    for (int opened = 1; opened <= count && !isClosed; opened++) {
+      int leftToOthers = Math.max(0, count() + 1 - first());
+      if (spare - opened < leftToOthers) {
+        reportFewer(Reader.NO_ROOM);
+        return;
+      }
       Reader reader =
           new Reader(
               "millrace-" + pipeline + "-reader",
               url,
               queue,
+              leftToOthers,
               readNanos::addAndGet,
               this::reportFewer);
       all.add(reader);

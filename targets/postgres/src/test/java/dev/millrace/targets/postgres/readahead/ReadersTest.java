@@ -1,0 +1,108 @@
+package dev.millrace.targets.postgres.readahead;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.millrace.lab.Lab;
+import dev.millrace.settings.Secret;
+import dev.millrace.sql.database.Queries;
+import dev.millrace.targets.postgres.connection.PostgresSession;
+import dev.millrace.targets.postgres.connection.PostgresUrl;
+import dev.millrace.testing.NeedsServers;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.UUID;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The role may have 16 connections, of which four must stay free. */
+@NeedsServers
+class ReadersTest {
+  private static final int SPARE = 12;
+
+  private final String role = "readers_" + UUID.randomUUID().toString().replace("-", "");
+  private final Connection admin = PostgresSession.open(url(Lab.postgres().uri())).driver();
+  private final List<Readers> pipelines = new ArrayList<>();
+
+  private static PostgresUrl url(String text) {
+    return PostgresUrl.of(new Secret(text), Optional.empty(), "readers");
+  }
+
+  @BeforeEach
+  void createRole() throws SQLException {
+    admin.setAutoCommit(true);
+    Queries.execute(admin, "CREATE ROLE %s LOGIN CONNECTION LIMIT 16".formatted(role));
+  }
+
+  @AfterEach
+  void close() throws SQLException {
+    pipelines.forEach(Readers::close);
+    admin.close();
+  }
+
+  private Readers pipeline(OptionalInt configured, int shared) {
+    String address = "postgresql://%s@127.0.0.1:%d/postgres".formatted(role, Lab.postgres().port());
+    pipelines.add(new Readers(url(address), "p" + pipelines.size(), configured, shared));
+    return pipelines.getLast();
+  }
+
+  private Readers wantingAll(int spare) {
+    Readers readers = pipeline(OptionalInt.empty(), Readers.MOST_BY_DEFAULT);
+    readers.want(Readers.MOST_BY_DEFAULT);
+    readers.open(readers.missing(false), spare);
+    return readers;
+  }
+
+  private int sessions() throws SQLException {
+    return Queries.texts(admin, "SELECT pid FROM pg_stat_activity WHERE usename = ?", role).size();
+  }
+
+  private void awaitAllConnected() {
+    await().until(() -> sessions() == pipelines.stream().mapToInt(Readers::count).sum());
+  }
+
+  @Test
+  void growthLeavesConnectionsForAnotherPipeline() throws SQLException {
+    Readers first = wantingAll(SPARE);
+    awaitAllConnected();
+    Readers second = wantingAll(SPARE - sessions());
+    awaitAllConnected();
+
+    assertThat(List.of(first.count(), second.count())).containsExactly(7, 4);
+  }
+
+  @Test
+  void pipelinesThatGrowAtOnceLeaveAQuarterFree() throws SQLException {
+    for (int i = 0; i < 5; i++) {
+      wantingAll(SPARE);
+    }
+    awaitAllConnected();
+
+    assertThat(sessions()).isBetween(3, SPARE);
+  }
+
+  @Test
+  void closesTheReadersThatAreNoLongerWanted() throws SQLException {
+    Readers readers = wantingAll(SPARE);
+    awaitAllConnected();
+
+    readers.want(3);
+
+    await().until(() -> sessions() == 3);
+  }
+
+  @Test
+  void aSettingIsALimit() {
+    Readers own = pipeline(OptionalInt.of(2), Readers.MOST_BY_DEFAULT);
+    Readers shared = pipeline(OptionalInt.empty(), 5);
+
+    pipelines.forEach(it -> it.want(Readers.MOST_BY_DEFAULT));
+
+    assertThat(List.of(own.missing(false), shared.missing(false))).containsExactly(2, 5);
+  }
+}
