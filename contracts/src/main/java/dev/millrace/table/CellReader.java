@@ -137,7 +137,7 @@ public final class CellReader {
 
     RowFields all(FieldNode root, int offset) {
       fields(root, offset);
-      return new RowFields(cells, items);
+      return new RowFields(cells, items, null, json);
     }
 
     void fields(FieldNode in, int offset) {

@@ -11,12 +11,20 @@ import org.jspecify.annotations.Nullable;
  * @param items the array elements, which become rows of child tables
  * @param document the document itself if the row has no JSON yet, because its table stores only
  *     what the columns lack, or if {@link DocumentJson#keepsBson} asks for it; otherwise null
+ * @param cutFrom the document as plain JSON, if the cells of its top-level objects and arrays are
+ *     copies of their parts of it; otherwise null
  */
-public record RowFields(List<Cell> cells, List<Item> items, @Nullable RawValue document) {
+@SuppressWarnings("ArrayRecordComponent") // never compared
+public record RowFields(
+    List<Cell> cells, List<Item> items, @Nullable RawValue document, byte @Nullable [] cutFrom) {
   public static final RowFields NONE = new RowFields(List.of(), List.of());
 
   public RowFields(List<Cell> cells, List<Item> items) {
     this(cells, items, null);
+  }
+
+  public RowFields(List<Cell> cells, List<Item> items, @Nullable RawValue document) {
+    this(cells, items, document, null);
   }
 
   /** The estimated memory use, in bytes. */

@@ -361,6 +361,7 @@ public final class SqlSink extends TableWriter implements TableConstraints, Colu
   private Parcel newTableParcel(IntSupplier changes) {
     return new AnnouncedBatch(
         database.readAhead(),
+        () -> writer.isIdle() ? Optional.empty() : catalog,
         announced ->
             new TableParcel(
                 form,

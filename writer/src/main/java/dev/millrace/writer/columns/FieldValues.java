@@ -83,6 +83,12 @@ public final class FieldValues {
         storage, columns.subList(0, presentCount), columns.subList(presentCount, columns.size()));
   }
 
+  /** Counts the problems and missing values of another converter for the same columns. */
+  public void include(FieldValues other) {
+    problems.addAll(other.problems);
+    missingCount += other.missingCount;
+  }
+
   @Nullable FieldColumn column(String field) {
     Integer index = indexes.get(field);
     return index == null ? null : columns.get(index);
@@ -182,9 +188,8 @@ public final class FieldValues {
       }
       FieldColumn column = columns.get(index);
       if (cell.value() instanceof NullValue) {
-        if (defaults[index] != null) {
-          stored[index] = null;
-        }
+        // This replaces a default, or the value of an earlier field with the same name.
+        stored[index] = null;
         continue;
       }
       if (cell.value() instanceof FlattenedObject object && column.isDeclared()) {

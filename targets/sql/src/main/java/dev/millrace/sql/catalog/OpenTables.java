@@ -8,12 +8,12 @@ import dev.millrace.writer.columns.OptionalColumns;
 import dev.millrace.writer.columns.TableShape;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Caches the open table of each collection, and closes the least recently used ones. */
@@ -32,6 +32,10 @@ final class OpenTables {
 
   private final Map<Namespace, Table> open =
       new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
+
+  /** The same tables, for other threads than the one that writes. */
+  private final Map<Namespace, Table> shared = new ConcurrentHashMap<>();
+
   private final Dialect dialect;
   private final Connection connection;
   private final StatementQueue queue;
@@ -48,6 +52,12 @@ final class OpenTables {
 
   void put(Namespace namespace, Table table) {
     open.put(namespace, table);
+    shared.put(namespace, table);
+  }
+
+  /** Thread-safe. The table can be closed at any moment. */
+  @Nullable Table peek(Namespace namespace) {
+    return shared.get(namespace);
   }
 
   Set<Namespace> collections() {
@@ -56,14 +66,12 @@ final class OpenTables {
 
   void makeRoom() throws SQLException {
     if (open.size() >= (queue.canHold() ? MAX_OPEN_REMOTE : MAX_OPEN)) {
-      Iterator<Table> tables = open.values().iterator();
-      Table eldest = tables.next();
-      tables.remove();
-      eldest.close();
+      close(open.keySet().iterator().next());
     }
   }
 
   void close(Namespace namespace) throws SQLException {
+    shared.remove(namespace);
     Table table = open.remove(namespace);
     if (table != null) {
       table.close();

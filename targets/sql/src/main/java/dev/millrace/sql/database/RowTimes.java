@@ -44,7 +44,7 @@ public final class RowTimes {
     if (table.columns().documentType().equals("jsonb")) {
       // areSame compares the documents as text, which is slow. Compare them as jsonb first: most
       // documents differ, and then need no conversion to text.
-      isSame = "held.document = excluded.document AND " + isSame;
+      isSame = dml.mayBeSameJson("held.document", "excluded.document") + " AND " + isSame;
     }
     String time =
         "CASE WHEN %s THEN held.changed_at ELSE excluded.changed_at END".formatted(isSame);

@@ -19,6 +19,11 @@ public interface SqlDml {
   /** The condition that two lists of values look the same to a reader. NULL equals NULL. */
   String areSame(List<String> some, List<String> others);
 
+  /** A quick condition that holds if two {@code jsonb} values look the same to a reader. */
+  default String mayBeSameJson(String one, String other) {
+    return one + " = " + other;
+  }
+
   /** A text type or expression, with the collation that compares bytes. */
   String bytewise(String text);
 

@@ -132,6 +132,11 @@ public final class Table implements AutoCloseable {
     }
   }
 
+  /** See {@link RowWriter#prepare}. Unlike the other methods, it is thread-safe. */
+  public RowWriter.Preparation convertAhead(Map<String, Row> rows) {
+    return rowWriter.prepare(rows);
+  }
+
   public boolean hasRelatedRows() {
     return !related.isEmpty();
   }

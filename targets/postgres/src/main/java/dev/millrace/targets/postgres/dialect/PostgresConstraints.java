@@ -241,12 +241,12 @@ record PostgresConstraints(PostgresDialect dialect) implements SqlConstraints {
             .map(column -> Identifiers.quote(column) + " = " + unique.get(column))
             .collect(Collectors.joining(", "));
     if (!sets.isEmpty()) {
-      ArrayParameters parameters = new ArrayParameters(connection);
+      ArrayParameters parameters = new ArrayParameters();
       parameters.addTexts(ids);
       Queries.enqueue(
           connection,
           "UPDATE %s SET %s WHERE id = ANY (?::text[])".formatted(name, sets),
-          parameters.all());
+          parameters.on(connection));
     }
   }
 

@@ -40,6 +40,12 @@ record PostgresDml(PostgresDialect dialect) implements SqlDml {
         .collect(Collectors.joining(" AND ", "(", ")"));
   }
 
+  /** Compares the bytes. The operator {@code =} would compare each key and text by collation. */
+  @Override
+  public String mayBeSameJson(String one, String other) {
+    return "record_image_eq(ROW(%s), ROW(%s))".formatted(one, other);
+  }
+
   @Override
   public String bytewise(String text) {
     return text + " COLLATE \"C\"";

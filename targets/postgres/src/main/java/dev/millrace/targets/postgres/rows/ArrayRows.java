@@ -14,12 +14,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** A query that turns {@link ArrayParameters} into rows, with the columns of a table. */
 final class ArrayRows {
   private final List<String> names = new ArrayList<>();
   private final List<String> arrays = new ArrayList<>();
   private final List<String> values = new ArrayList<>();
+
+  /** The expression for {@code document}, if other columns are parts of its result. */
+  private @Nullable String sharedDocument;
 
   /**
    * Adds the column for the next parameter.
@@ -40,12 +44,27 @@ final class ArrayRows {
   }
 
   void addFields(List<FieldColumn> fields) {
-    for (FieldColumn field : fields) {
-      add(
-          Identifiers.quote(field.name()),
-          PostgresValues.travelsAs(field).isBytes() ? "bytea" : "text",
-          it -> PostgresValues.cast(field, it));
+    fields.forEach(this::addField);
+  }
+
+  void addField(FieldColumn field) {
+    add(
+        Identifiers.quote(field.name()),
+        PostgresValues.travelsAs(field).isBytes() ? "bytea" : "text",
+        it -> PostgresValues.cast(field, it));
+  }
+
+  /** Adds a JSON column that is copied from {@code document} if its element is empty. */
+  void addPartOfDocument(FieldColumn field) {
+    if (sharedDocument == null) {
+      sharedDocument = values.set(names.indexOf("document"), "document");
     }
+    add(
+        Identifiers.quote(field.name()),
+        "bytea",
+        it ->
+            "CASE WHEN octet_length(%s) = 0 THEN document -> '%s' ELSE %s END"
+                .formatted(it, field.field(), PostgresValues.cast(field, it)));
   }
 
   void addMismatches() {
@@ -65,8 +84,13 @@ final class ArrayRows {
    * In FROM it would first copy each array, into a temporary file if it exceeds {@code work_mem}.
    */
   String query() {
-    return "SELECT %s FROM (SELECT %s) AS elements"
-        .formatted(String.join(", ", values), String.join(", ", arrays));
+    String elements = "(SELECT %s) AS elements".formatted(String.join(", ", arrays));
+    // Without OFFSET, the planner would merge both queries, and parse a document for each use.
+    String from =
+        sharedDocument == null
+            ? elements
+            : "(SELECT %s, * FROM %s OFFSET 0) AS parsed".formatted(sharedDocument, elements);
+    return "SELECT %s FROM %s".formatted(String.join(", ", values), from);
   }
 
   /**
@@ -90,7 +114,7 @@ final class ArrayRows {
           }
           isSame.merge(found, row.getBoolean(keyColumns + 1), (first, second) -> false);
         };
-    Queries.select(connection, sql, reader, parameters.all());
+    Queries.select(connection, sql, reader, parameters.on(connection));
     isSame.values().removeIf(it -> !it);
     return isSame.keySet();
   }

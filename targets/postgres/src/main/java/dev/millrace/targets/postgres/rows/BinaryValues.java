@@ -1,6 +1,7 @@
 package dev.millrace.targets.postgres.rows;
 
 import dev.millrace.table.ColumnType;
+import dev.millrace.targets.postgres.transaction.BinaryArray;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -100,11 +101,7 @@ final class BinaryValues {
 
   /** A {@code text[]} with one dimension, no nulls, and 1 as its first index. */
   static byte[] texts(List<String> texts) {
-    List<byte[]> elements = texts.stream().map(BinaryValues::text).toList();
-    int bytes = elements.stream().mapToInt(element -> Integer.BYTES + element.length).sum();
-    ByteBuffer array = ByteBuffer.allocate(5 * Integer.BYTES + bytes);
-    array.putInt(1).putInt(0).putInt(Oid.TEXT).putInt(elements.size()).putInt(1);
-    elements.forEach(element -> array.putInt(element.length).put(element));
-    return array.array();
+    return BinaryArray.of(Oid.TEXT, texts.stream().map(BinaryValues::text).toArray(byte[][]::new))
+        .bytes();
   }
 }

@@ -81,7 +81,7 @@ public final class PostgresElements implements ElementWriter {
         connection,
         "UPDATE %s AS held SET %s FROM (%s) AS excluded WHERE held.parent_id = excluded.parent_id AND held.position = excluded.position"
             .formatted(table, sets, given.query()),
-        parameters(large).all());
+        parameters(large).on(connection));
     return unchanged(large);
   }
 
@@ -90,12 +90,12 @@ public final class PostgresElements implements ElementWriter {
     Queries.enqueue(
         connection,
         "INSERT INTO %s (%s) %s".formatted(table, String.join(", ", given.names()), given.query()),
-        parameters(rows).all());
+        parameters(rows).on(connection));
   }
 
-  private ArrayParameters parameters(List<ElementRow> rows) throws SQLException {
+  private ArrayParameters parameters(List<ElementRow> rows) {
     List<FieldValues.Fitted> fields = rows.stream().map(ElementRow::values).toList();
-    ArrayParameters parameters = new ArrayParameters(connection);
+    ArrayParameters parameters = new ArrayParameters();
     parameters.addTexts(rows.stream().map(ElementRow::parent).toList());
     parameters.addTexts(rows.stream().map(row -> Integer.toString(row.position())).toList());
     parameters.addFields(columns, fields);

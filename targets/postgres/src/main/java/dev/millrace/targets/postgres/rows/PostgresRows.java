@@ -5,6 +5,7 @@ import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.database.RowTimes;
 import dev.millrace.sql.database.RowWriter;
 import dev.millrace.table.Row;
+import dev.millrace.table.RowFields;
 import dev.millrace.table.RowVersion;
 import dev.millrace.table.internal.rules.ChangeClock;
 import dev.millrace.targets.postgres.transaction.PipelinedStatements;
@@ -15,11 +16,15 @@ import dev.millrace.writer.columns.TableShape;
 import dev.millrace.writer.columns.internal.RestWriter;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +46,12 @@ public final class PostgresRows implements RowWriter {
 
   private final FieldValues values;
   private final RestWriter rest;
+  private final NestedValues nested;
   private final SnapshotWriter snapshots;
+
+  /** The rows of the open and the next batch that {@link #prepare} has converted. */
+  private final List<Prepared> prepared = new CopyOnWriteArrayList<>();
+
   private final String upsert;
   private final String delete;
 
@@ -54,9 +64,11 @@ public final class PostgresRows implements RowWriter {
     this.fields = shape.fields();
     this.values = shape.newValues(dialect.columnValues());
     this.rest = new RestWriter(dialect.columnValues(), shape);
+    this.nested = new NestedValues(shape);
     this.dialect = dialect;
     this.table = dialect.quoted(shape.name());
-    this.snapshots = new SnapshotWriter(connection, dialect, shape, clock, this::upsert);
+    this.snapshots =
+        new SnapshotWriter(connection, dialect, shape, clock, this::insert, this::upsert);
     this.upsert = upsertSql(LargeValues.NONE);
     this.delete = deleteSql();
   }
@@ -75,9 +87,9 @@ public final class PostgresRows implements RowWriter {
       rows.add("deleted_at", "timestamptz");
     }
     if (fields.isPresent()) {
-      rows.addFields(fields.get());
-      rows.add(TableShape.CHANGED_AT, "timestamptz");
+      nested.addColumnsTo(rows);
       rows.addMismatches();
+      rows.add(TableShape.CHANGED_AT, "timestamptz");
     }
     return rows;
   }
@@ -123,55 +135,124 @@ public final class PostgresRows implements RowWriter {
   }
 
   @Override
+  public Preparation prepare(Map<String, Row> rows) {
+    // The conversion to a user's type can need the connection.
+    if (Stream.concat(fields.orElse(List.of()).stream(), shape.waiting().stream())
+        .anyMatch(it -> it.userType() != null)) {
+      return Preparation.NONE;
+    }
+    FieldValues counts = values.uncounted();
+    RowColumns puts = converted(rows, counts, new RestWriter(dialect.columnValues(), shape));
+    // The rows of a snapshot are divided among connections first, and each encodes its share.
+    if (puts.versions.stream().noneMatch(RowVersion::isOfSnapshot)) {
+      puts.encoded = withoutTimes(puts);
+    }
+    Prepared result = new Prepared(withDocuments(rows), puts, counts);
+    prepared.add(result);
+    return result;
+  }
+
+  private final class Prepared implements Preparation {
+    private final List<Row> sources;
+    private final RowColumns puts;
+    private final FieldValues counts;
+
+    Prepared(List<Row> sources, RowColumns puts, FieldValues counts) {
+      this.sources = sources;
+      this.puts = puts;
+      this.counts = counts;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Equal rows can belong to different ids.
+    boolean isOf(List<Row> rows) {
+      return rows.size() == sources.size()
+          && IntStream.range(0, rows.size()).allMatch(it -> rows.get(it) == sources.get(it));
+    }
+
+    @Override
+    public void close() {
+      prepared.remove(this);
+    }
+  }
+
+  private static List<Row> withDocuments(Map<String, Row> rows) {
+    return rows.values().stream()
+        .filter(it -> it instanceof Row.Put || it instanceof Row.Marked)
+        .toList();
+  }
+
+  @Override
   public void write(Map<String, Row> rows) throws SQLException {
-    RowColumns puts = new RowColumns(columns.documentType().equals("jsonb"), clock::of);
     RowColumns gone = new RowColumns(false, clock::of);
     rows.forEach((id, row) -> {
-      switch (row) {
-        case Row.Put put -> add(puts, id, put, null, values);
-        case Row.Marked marked ->
-            add(
-                puts,
-                id,
-                new Row.Put(marked.version(), marked.json(), marked.fields()),
-                RowVersion.instant(marked.version()),
-                values);
-        case Row.Gone it -> gone.add(id, it.version());
-        case Row.Misfit misfit ->
-            throw new IllegalArgumentException("a rejected document cannot be written as a row");
+      if (row instanceof Row.Gone) {
+        gone.add(id, row.version());
+      } else if (row instanceof Row.Misfit) {
+        throw new IllegalArgumentException("a rejected document cannot be written as a row");
       }
     });
-    if (!puts.ids.isEmpty()) {
-      snapshots.write(puts);
+    if (gone.ids.size() < rows.size()) {
+      snapshots.write(preparedOrConverted(rows));
     }
     if (!gone.ids.isEmpty()) {
-      ArrayParameters parameters = new ArrayParameters(connection);
+      ArrayParameters parameters = new ArrayParameters();
       parameters.addTexts(gone.ids);
       parameters.addTexts(gone.versions);
       parameters.addTexts(gone.deletedAt);
       parameters.addTexts(gone.instants());
-      Queries.enqueue(connection, delete, parameters.all());
+      Queries.enqueue(connection, delete, parameters.on(connection));
     }
   }
 
+  private RowColumns preparedOrConverted(Map<String, Row> rows) {
+    List<Row> sources = withDocuments(rows);
+    for (Prepared each : prepared) {
+      if (each.isOf(sources)) {
+        values.include(each.counts);
+        return each.puts;
+      }
+    }
+    return converted(rows, values, rest);
+  }
+
+  /** Converts the rows that have documents. */
+  private RowColumns converted(
+      Map<String, ? extends Row> rows, FieldValues converter, RestWriter documents) {
+    RowColumns puts = new RowColumns(columns.documentType().equals("jsonb"), clock::of);
+    rows.forEach((id, row) -> {
+      switch (row) {
+        case Row.Put put -> add(puts, id, put, null, converter, documents);
+        case Row.Marked(String version, byte[] json, RowFields cells) -> {
+          Row.Put last = new Row.Put(version, json, cells);
+          add(puts, id, last, RowVersion.instant(version), converter, documents);
+        }
+        case Row.Gone _, Row.Misfit _ -> {}
+      }
+    });
+    return puts;
+  }
+
+  @SuppressWarnings("ReferenceEquality") // Only the same array proves where the cells are from.
   private void add(
-      RowColumns rows, String id, Row.Put row, @Nullable String deletedAt, FieldValues converter) {
+      RowColumns rows,
+      String id,
+      Row.Put row,
+      @Nullable String deletedAt,
+      FieldValues converter,
+      RestWriter documents) {
     FieldValues.Fitted fitted = converter.of(row.fields().cells());
-    byte[] document = rest.document(id, row.json(), row.fields(), fitted);
+    byte[] document = documents.document(id, row.json(), row.fields(), fitted);
     int bytesInColumns =
         Math.max(0, RestWriter.wholeBytes(row.json(), row.fields()) - document.length);
     rows.add(id, document, bytesInColumns, row.version(), deletedAt);
     rows.fields.add(fitted);
+    rows.nestedBytes.add(document == row.fields().cutFrom() ? nested.bytes(fitted) : 0);
   }
 
   @Override
   public Set<String> unchanged(Map<String, Row.Put> rows) throws SQLException {
-    RowColumns puts = new RowColumns(columns.documentType().equals("jsonb"), clock::of);
-    FieldValues uncounted = values.uncounted();
-    rows.forEach((id, put) -> add(puts, id, put, null, uncounted));
-    return givenRows()
-        .findUnchanged(connection, dialect.dml(), table, 1, parameters(connection, puts))
-        .stream()
+    RowColumns puts = converted(rows, values.uncounted(), rest);
+    return givenRows().findUnchanged(connection, dialect.dml(), table, 1, parameters(puts)).stream()
         .map(List::getFirst)
         .collect(Collectors.toSet());
   }
@@ -182,7 +263,15 @@ public final class PostgresRows implements RowWriter {
    */
   private void upsert(Connection on, RowColumns rows) throws SQLException {
     String sql = rows.mayHaveLargeValues() ? upsertSql(largeValues(on)) : upsert;
-    Queries.enqueue(on, sql, parameters(on, rows).all());
+    Queries.enqueue(on, sql, parameters(rows).on(on));
+  }
+
+  /** Inserts rows that the table does not have. Thread-safe, like {@link #upsert}. */
+  private void insert(Connection on, RowColumns rows) throws SQLException {
+    ArrayRows given = givenRows();
+    String sql =
+        "INSERT INTO %s (%s) %s".formatted(table, String.join(", ", given.names()), given.query());
+    Queries.enqueue(on, sql, parameters(rows).on(on));
   }
 
   private LargeValues largeValues(Connection on) throws SQLException {
@@ -200,8 +289,17 @@ public final class PostgresRows implements RowWriter {
     return given.equals(declared.get("document")) ? ofFields.withDocument() : ofFields;
   }
 
-  private ArrayParameters parameters(Connection on, RowColumns rows) throws SQLException {
-    ArrayParameters parameters = new ArrayParameters(on);
+  private ArrayParameters parameters(RowColumns rows) {
+    ArrayParameters parameters = rows.encoded == null ? withoutTimes(rows) : rows.encoded.copy();
+    if (fields.isPresent()) {
+      parameters.addTexts(rows.instants());
+    }
+    return parameters;
+  }
+
+  /** Encodes all but {@code changed_at}, which depends on the previous commit. */
+  private ArrayParameters withoutTimes(RowColumns rows) {
+    ArrayParameters parameters = new ArrayParameters();
     parameters.addTexts(rows.ids);
     parameters.addBytes(rows.documents);
     if (columns.versioned()) {
@@ -211,8 +309,13 @@ public final class PostgresRows implements RowWriter {
       parameters.addTexts(rows.deletedAt);
     }
     if (fields.isPresent()) {
-      parameters.addFields(fields.get(), rows.fields);
-      parameters.addTexts(rows.instants());
+      List<FieldValues.Fitted> sent = new ArrayList<>(rows.fields);
+      for (int row = 0; row < sent.size(); row++) {
+        if (rows.nestedBytes.get(row) > 0) {
+          sent.set(row, nested.leftOut(sent.get(row)));
+        }
+      }
+      parameters.addFields(fields.get(), sent);
       parameters.addMismatches(rows.fields);
     }
     return parameters;

@@ -50,12 +50,13 @@ final class SnapshotWriter {
       Dialect dialect,
       TableShape shape,
       ChangeClock clock,
+      ParallelWrite.Writer insert,
       ParallelWrite.Writer upsert) {
     this.clock = clock;
     this.main = main;
     this.dialect = dialect;
     this.shape = shape;
-    this.copy = new SnapshotCopy(dialect, shape);
+    this.copy = new SnapshotCopy(dialect, shape, insert);
     this.upsert = upsert;
   }
 
@@ -94,7 +95,7 @@ final class SnapshotWriter {
         SELECT a.attname, t.typname, current_setting('transaction_isolation') = 'read committed'
           AND (SELECT count(*) FROM pg_index i WHERE i.indrelid = c.oid AND (i.indisunique OR i.indisexclusion)) = 1
         FROM pg_class c JOIN pg_attribute a ON a.attrelid = c.oid JOIN pg_type t ON t.oid = a.atttypid
-        WHERE c.oid = ?::regclass AND c.relkind = 'r' AND NOT c.relhastriggers AND NOT c.relrowsecurity
+        WHERE c.oid = ?::regclass AND c.relkind = 'r' AND NOT (c.relhastriggers OR c.relhasrules OR c.relrowsecurity)
           AND current_setting('application_name') LIKE 'millrace %'
         """,
         row -> {

@@ -48,7 +48,7 @@ public record ValueProbe(Connection connection) {
    * Returns the error of the cast. Throws one that says nothing about a type, such as a timeout.
    */
   private Optional<SQLException> cast(FieldColumn column, List<String> values) throws SQLException {
-    ArrayParameters parameters = new ArrayParameters(connection);
+    ArrayParameters parameters = new ArrayParameters();
     parameters.addTexts(values);
     String sql =
         "SELECT count(%s) FROM unnest(?::text[]) AS given"
@@ -56,7 +56,7 @@ public record ValueProbe(Connection connection) {
     Optional<SQLException> error = Optional.empty();
     Queries.execute(connection, "SAVEPOINT millrace_probe");
     try {
-      Queries.select(connection, sql, _ -> {}, parameters.all());
+      Queries.select(connection, sql, _ -> {}, parameters.on(connection));
     } catch (SQLException e) {
       error =
           switch (PostgresFailures.classify(e)) {

@@ -7,6 +7,7 @@ import dev.millrace.sql.database.StatementQueue;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.sql.Array;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -169,6 +170,11 @@ public final class PipelinedStatements implements StatementQueue {
       queue.recorded = null;
     }
     return statements;
+  }
+
+  /** Returns the array as a parameter for the connection, without sending what is queued. */
+  public static Array parameter(Connection connection, BinaryArray array) throws SQLException {
+    return array.asParameter(((PipelinedStatements) StatementQueue.of(connection)).session);
   }
 
   public static boolean isRecording(Connection connection) {

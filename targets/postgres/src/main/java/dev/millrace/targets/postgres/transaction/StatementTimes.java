@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class StatementTimes {
   private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long MEASURES_FOR_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final int MANY_QUERIES = 20;
   private static final String CLOCK = "SELECT extract(epoch FROM clock_timestamp())::float8";
 
   private @Nullable RecentTimes<Namespace> times;
@@ -40,7 +41,7 @@ final class StatementTimes {
   /** Returns the statements, with readings of the clock around those of each collection. */
   List<Queued> timed(List<Queued> statements) {
     RecentTimes<Namespace> into = times;
-    if (into == null || slowAtNanos == null) {
+    if (into == null || slowAtNanos == null || isRoundOfLookups(statements)) {
       return statements;
     }
     List<Queued> all = new ArrayList<>();
@@ -56,6 +57,14 @@ final class StatementTimes {
       all.add(reading(running, into));
     }
     return all;
+  }
+
+  /**
+   * Opening a table takes dozens of quick queries. Timing them would nearly double their number.
+   */
+  private static boolean isRoundOfLookups(List<Queued> statements) {
+    return statements.size() >= MANY_QUERIES
+        && statements.stream().allMatch(it -> it.reader() != null);
   }
 
   private Queued reading(@Nullable Namespace ended, RecentTimes<Namespace> into) {
