@@ -8,7 +8,9 @@ import dev.millrace.bench.rounds.Rounds;
 import dev.millrace.bench.setup.MeasuredMongo;
 import dev.millrace.lab.MongoServers;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.bson.Document;
 
@@ -36,8 +38,13 @@ record Backlogs(
         1.8);
   }
 
-  /** Each round updates the source's first orders, and inserts as many new ones. */
-  void defaultsAgainstDebezium(OrdersDatabase source, Path folder) throws Exception {
+  /**
+   * Each round updates the source's first orders, and inserts as many new ones.
+   *
+   * @param baseline the script {@code millrace} of another release
+   */
+  void defaultsAgainstDebezium(OrdersDatabase source, Optional<Path> baseline, Path folder)
+      throws Exception {
     long changes = 2 * source.count();
     Replica millrace = Replica.withDefaults(source, target);
     try (DebeziumToPostgres peer = new DebeziumToPostgres(mongo, source, target, folder)) {
@@ -46,13 +53,17 @@ record Backlogs(
       source.updateAndInsert(mongo, Math.min(WARM_UP_ORDERS, source.count()));
       peer.catchUp();
       millrace.copy();
-      List<Contender> both =
-          List.of(
-              new Contender("changes", millrace::copy),
-              new Contender("debezium-jdbc", peer::catchUp));
+      List<Contender> all = new ArrayList<>();
+      all.add(new Contender("changes", millrace::copy));
+      all.add(new Contender("debezium-jdbc", peer::catchUp));
+      if (baseline.isPresent()) {
+        Replica other = Replica.by(baseline.get(), source, target);
+        other.copy();
+        all.add(new Contender("changes-baseline", other::copy));
+      }
       for (int round = 1; round <= rounds.rounds(); round++) {
         source.updateAndInsert(mongo, source.count());
-        measure(both, round, changes);
+        measure(all, round, changes);
       }
       peer.verify();
     }
@@ -62,6 +73,7 @@ record Backlogs(
         "changes",
         "debezium-jdbc",
         3);
+    report.ratioBar("the same ÷ the baseline", "changes", "changes-baseline");
   }
 
   private void measure(List<Contender> contenders, int round, long changes) throws Exception {

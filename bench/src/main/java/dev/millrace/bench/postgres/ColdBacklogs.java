@@ -61,7 +61,6 @@ record ColdBacklogs(
       OrdersDatabase source = OrdersDatabase.fill(mongo, "cold", 3 * documents);
       Map<String, Replica> replicas = new LinkedHashMap<>();
       replicas.put("cold", Replica.withDefaults(source, target));
-      replicas.put("cold-8-readers", Replica.withReaders(source, target, 8));
       replicas.put(
           "cold-baseline",
           baseline
@@ -82,9 +81,8 @@ record ColdBacklogs(
     String what = "%,d scattered updates, slow storage in PostgreSQL".formatted(updates());
     String other = baseline.isPresent() ? "the baseline" : "without reading ahead";
     report.ratioBar(what + " ÷ " + other, "cold", "cold-baseline", 3);
-    report.ratioBar("the same with 8 readers", "cold-8-readers", "cold-baseline", 5);
     report.ratioBar("the first ÷ Debezium with a JDBC sink of one task", "cold", "cold-1-task", 3);
-    report.ratioBar("the first ÷ the same with four tasks", "cold", "cold-4-tasks");
+    report.ratioBar("the first ÷ the same with four tasks", "cold", "cold-4-tasks", 2);
   }
 
   /** The sink has one table, so its rounds with several tasks follow the others. */

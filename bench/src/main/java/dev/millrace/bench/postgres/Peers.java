@@ -52,24 +52,39 @@ final class Peers {
     this.folder = folder;
   }
 
+  /** With its default settings, by which it stores each document as one JSON value. */
   Optional<Loader> sling() throws InterruptedException {
-    String sling = Objects.requireNonNullElse(options.text("--sling"), "sling");
-    Loader loader =
-        (source, target) ->
-            timed(
-                sling,
-                "run",
-                "--src-conn",
-                source.uri(),
-                "--src-stream",
-                source.name() + ".orders",
-                "--tgt-conn",
-                target.uri() + "?sslmode=disable",
-                "--tgt-object",
-                TargetSchema.TABLE,
-                "--mode",
-                "full-refresh");
-    return isInstalled("sling", sling, "--version") ? Optional.of(loader) : Optional.empty();
+    return isInstalled("sling", slingProgram(), "--version")
+        ? Optional.of(sling("{}"))
+        : Optional.empty();
+  }
+
+  /** Its other mode, which makes a column for each field. Call it only if sling is installed. */
+  Loader slingWithColumns() {
+    return sling("{\"flatten\": true}");
+  }
+
+  private String slingProgram() {
+    return Objects.requireNonNullElse(options.text("--sling"), "sling");
+  }
+
+  private Loader sling(String sourceOptions) {
+    return (source, target) ->
+        timed(
+            slingProgram(),
+            "run",
+            "--src-conn",
+            source.uri(),
+            "--src-stream",
+            source.name() + ".orders",
+            "--src-options",
+            sourceOptions,
+            "--tgt-conn",
+            target.uri() + "?sslmode=disable",
+            "--tgt-object",
+            TargetSchema.TABLE,
+            "--mode",
+            "full-refresh");
   }
 
   Optional<Loader> dlt() throws InterruptedException {

@@ -25,7 +25,7 @@ public final class PostgresBench {
         --peers-once    sling and `COPY` run only in the first round of `speed` and `rest-speed`
         --only NAMES    run only some of speed,connections,memory,start,updates,collections,idle,
                         rest-speed,rest-updates,rest-space,debezium,cold-postgres,cold-debezium,cold-mongodb
-        --baseline FILE the script `millrace` of another release, for the parts `cold-…`
+        --baseline FILE the script `millrace` of another release, for `speed`, `debezium` and `cold-…`
         --limit N       bytes a second for each connection through the proxy (default 3,000,000)
         --sling FILE    the program sling (default: on the PATH, if it is installed)
         --dlt FILE      a Python with dlt[postgres] and pymongo (default: python3, if it has them)
@@ -157,6 +157,9 @@ public final class PostgresBench {
           OrdersDatabase.fill(mongo, "small", Math.min(SMALL_DATABASE, documents));
       for (int i = 0; i < UNMEASURED_STARTS; i++) {
         target.measure(snapshots.withDefaults(), small);
+        if (baseline.isPresent()) {
+          target.measure(snapshots.by(baseline.get()), small);
+        }
       }
       if (parts.contains("speed") || parts.contains("rest-speed")) {
         speed(OrdersDatabase.fill(mongo, "shop", documents), target);
@@ -178,7 +181,7 @@ public final class PostgresBench {
       }
       if (parts.contains("debezium")) {
         backlogs.defaultsAgainstDebezium(
-            OrdersDatabase.fill(mongo, "changed", Math.ceilDiv(documents, 2)), folder);
+            OrdersDatabase.fill(mongo, "changed", Math.ceilDiv(documents, 2)), baseline, folder);
       }
       if (parts.contains("memory") || parts.contains("idle")) {
         OrdersDatabase more = OrdersDatabase.fill(mongo, "more", 10 * third);
@@ -209,6 +212,9 @@ public final class PostgresBench {
         if (round == 1) {
           target.copyTo(readyRows);
         }
+        if (baseline.isPresent()) {
+          measure("snapshot-baseline", round, snapshots.by(baseline.get()), source, target);
+        }
         if (runsPeers) {
           measure("ready-jsonb", round, (_, into) -> into.copyFrom(readyRows), source, target);
         }
@@ -219,6 +225,7 @@ public final class PostgresBench {
       }
       if (sling.isPresent() && runsPeers) {
         measure("sling", round, sling.get(), source, target);
+        measure("sling-columns", round, peers.slingWithColumns(), source, target);
       }
       if (hasRest) {
         measure("rest-snapshot", round, snapshots.withRest(), source, target);
@@ -230,6 +237,8 @@ public final class PostgresBench {
         "ready-jsonb",
         0.6);
     report.ratioBar("that snapshot ÷ a load by sling", "snapshot", "sling", 2.5);
+    report.ratioBar("that snapshot ÷ sling with columns", "snapshot", "sling-columns", 2.5);
+    report.ratioBar("that snapshot ÷ the baseline", "snapshot", "snapshot-baseline");
     report.ratioBar("that snapshot ÷ a load by dlt", "snapshot", "dlt", 6);
     if (hasRest) {
       snapshots.verify();

@@ -28,6 +28,11 @@ final class Snapshots {
     return (source, target) -> run(source, target, "url: '%s'".formatted(target.uri()));
   }
 
+  /** With the default settings of another release. */
+  Loader by(Path launcher) {
+    return (source, target) -> run(launcher, source, target, "url: '%s'".formatted(target.uri()));
+  }
+
   Loader withRest() {
     return (source, target) ->
         run(source, target, "url: '%s', document: rest".formatted(target.uri()));
@@ -52,6 +57,11 @@ final class Snapshots {
 
   private Cost run(OrdersDatabase source, TargetSchema target, String sinkSettings)
       throws Exception {
+    return run(Program.script(), source, target, sinkSettings);
+  }
+
+  private Cost run(Path launcher, OrdersDatabase source, TargetSchema target, String sinkSettings)
+      throws Exception {
     String yaml =
         """
         http: {port: %d}
@@ -61,7 +71,9 @@ final class Snapshots {
             sink: {type: postgres, schema: %s, %s}
         """
             .formatted(Ports.free(), source.uri(), TargetSchema.NAME, sinkSettings);
-    Program program = Program.launched(Files.writeString(file, yaml)).withHeap(HEAP_MEBIBYTES);
+    Program program =
+        Program.launchedBy(launcher, "run", Files.writeString(file, yaml).toString())
+            .withHeap(HEAP_MEBIBYTES);
     long start = System.nanoTime();
     Process process = program.start();
     try {
