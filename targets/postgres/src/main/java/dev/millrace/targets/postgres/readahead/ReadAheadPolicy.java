@@ -67,6 +67,9 @@ final class ReadAheadPolicy {
     long readNanos;
     long writeNanos;
 
+    /** The first batch waits for the readers to connect, so its time shows nothing. */
+    boolean isPastFirstBatch;
+
     /** The rows and time of recent batches with readers. Each batch halves the earlier sums. */
     double helpedRows;
 
@@ -161,10 +164,11 @@ final class ReadAheadPolicy {
 
   private static Optional<End> add(
       On on, Role role, int rows, long writeNanos, long readNanos, long now) {
-    if (role == Role.WITH_READERS) {
+    if (role == Role.WITH_READERS && on.isPastFirstBatch) {
       on.helpedRows = on.helpedRows / 2 + rows;
       on.helpedNanos = on.helpedNanos / 2 + (double) writeNanos;
     }
+    on.isPastFirstBatch |= rows > 0;
     on.readNanos += readNanos;
     on.writeNanos += writeNanos;
     long elapsed = now - on.periodFromNanos;

@@ -105,8 +105,17 @@ class ReadAheadPolicyTest {
   void comparesAtOnceIfRowsTakeAsLongAsTheirWaitDid() {
     policy.probed(COLD_NANOS, ROWS);
 
-    assertThat(backlog(10, 5_000, 4_000, 15_000)).contains(End.NO_GAIN);
-    assertThat(comparisons).containsExactly(5L);
+    assertThat(backlog(15, 5_000, 4_000, 15_000)).contains(End.NO_GAIN);
+    assertThat(comparisons).containsExactly(10L);
+  }
+
+  @Test
+  void doesNotJudgeTheBatchInWhichTheReadersConnect() {
+    policy.probed(COLD_NANOS, ROWS);
+    backlog(1, 4_000, 4_000, 3_000);
+
+    assertThat(backlog(20, 1_000, 4_000, 3_000)).isEmpty();
+    assertThat(comparisons).isEmpty();
   }
 
   @Test
