@@ -113,6 +113,8 @@ public final class CellReader {
     scratch.clear();
     PlainJson.documentWithSpans(document.bytes(), document.offset(), scratch, nestedValues);
     byte[] json = scratch.toByteArray();
+    // This frees the array that a large document has needed.
+    scratch.clear();
     Reading reading = new Reading(document.bytes(), json);
     return new Row.Put(version, json, reading.all(document(namespace), document.offset()));
   }

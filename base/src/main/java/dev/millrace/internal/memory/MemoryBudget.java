@@ -47,6 +47,9 @@ public final class MemoryBudget {
 
   private final long heapBytes;
 
+  /** Whether the heap has room for only one oversized batch. */
+  final boolean isSmall;
+
   /** The permits that let only a few pipelines at a time hold a batch larger than their share. */
   private final Turns turns;
 
@@ -67,6 +70,7 @@ public final class MemoryBudget {
   public MemoryBudget(long heapBytes, LongSupplier nanoClock) {
     this.heapBytes = heapBytes;
     long spare = (long) ((heapBytes - PROCESS_BYTES) * (1 - BUFFERS_OF_HEAP));
+    this.isSmall = spare < 2 * OVERSIZED_BATCH_BYTES;
     this.turns =
         new Turns(Math.clamp(spare / OVERSIZED_BATCH_BYTES, 1, Integer.MAX_VALUE), nanoClock);
     this.overdrafts = new Overdrafts(spare / 4, nanoClock);

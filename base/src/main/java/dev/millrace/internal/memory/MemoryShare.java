@@ -10,6 +10,9 @@ public final class MemoryShare implements AutoCloseable {
   /** A pipeline counts as busy if it holds this many bytes. With less, it needs no larger share. */
   private static final long BUSY_FROM_BYTES = 16 << 10;
 
+  /** Half of MongoDB's largest reply. */
+  private static final long MOST_QUEUED_IN_SMALL_HEAP = 8 << 20;
+
   private final MemoryBudget budget;
   private final Turns turns;
   private final Overdrafts overdrafts;
@@ -75,6 +78,21 @@ public final class MemoryShare implements AutoCloseable {
   /** Whether to request no events or rows for the moment, because the heap is nearly full. */
   public boolean pausesReading() {
     return isReduced() && overdrafts.pauses(this);
+  }
+
+  /**
+   * Whether another reply may be requested while the queue has these bytes. In a small heap, a full
+   * queue would leave too little for the copies of a large document.
+   */
+  public boolean hasRoomForReply(long queuedBytes) {
+    return !budget.isSmall
+        || demand.readAhead().isFixed()
+        || queuedBytes < MOST_QUEUED_IN_SMALL_HEAP;
+  }
+
+  /** Whether the heap has no room for the copies of two large documents. */
+  public boolean isHeapSmall() {
+    return budget.isSmall;
   }
 
   /** Waits until the pipeline may hold one batch that exceeds its share. */

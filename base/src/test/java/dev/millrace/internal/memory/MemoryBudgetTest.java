@@ -57,6 +57,19 @@ class MemoryBudgetTest {
   }
 
   @Test
+  void aSmallHeapQueuesOnlyOneFullReplyUnlessTheUserSetsALimit() {
+    Limit fixed = new Limit(32 * MIB, true);
+    MemoryShare small = budget.join(DEFAULTS);
+    MemoryShare configured = budget.join(new MemoryDemand(fixed, fixed));
+    MemoryShare large = new MemoryBudget(495 * MIB, nanos::get).join(DEFAULTS);
+
+    assertThat(small.hasRoomForReply(MIB)).isTrue();
+    assertThat(small.hasRoomForReply(15 * MIB)).isFalse();
+    assertThat(configured.hasRoomForReply(15 * MIB)).isTrue();
+    assertThat(large.hasRoomForReply(15 * MIB)).isTrue();
+  }
+
+  @Test
   void aBusyPipelineBorrowsWhatIdleOnesLeaveAndReturnsIt() {
     MemoryShare busy = join(10).getFirst();
     double guaranteed = busy.fraction();

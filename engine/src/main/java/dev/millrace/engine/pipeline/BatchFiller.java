@@ -67,6 +67,9 @@ final class BatchFiller {
   /** Whether {@link #filling} may exceed the share of memory. */
   private boolean hasTurn;
 
+  /** Whether {@link #filling} has a document so large that the heap holds no other batch. */
+  private boolean goesAlone;
+
   /** The error of the next change. It is thrown after the changes before it are stored. */
   private @Nullable MillraceException failure;
 
@@ -122,6 +125,12 @@ final class BatchFiller {
     tally = new ChangeCounts.Tally();
     filling = sink.newParcel();
     bytesBeforeTransaction = 0;
+    if (goesAlone) {
+      goesAlone = false;
+      // Even to look at the next change can copy a large document, while the target copies this
+      // one.
+      sender.awaitInFlight();
+    }
   }
 
   /** Drops the unsent changes. Call it only when the pipeline ends. */
@@ -172,7 +181,8 @@ final class BatchFiller {
       if (next instanceof Change.Renewed row && row.isFromStream()) {
         sender.eventWaits(row.copiedAt());
       }
-      if (!hasTurn && exceedsShare(next)) {
+      goesAlone |= memory.isHeapSmall() && bytesOf(next) > FULL_BYTES;
+      if (!hasTurn && (goesAlone || exceedsShare(next))) {
         awaitTurn();
       }
       try {

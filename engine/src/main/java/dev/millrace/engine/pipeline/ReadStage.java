@@ -52,7 +52,7 @@ final class ReadStage implements Stage {
         }
         return Progress.IDLE;
       }
-      if (memory.pausesReading()) {
+      if (memory.pausesReading() || !memory.hasRoomForReply(queue.bytes())) {
         source.keepAlive();
         return Progress.IDLE;
       }

@@ -3,6 +3,7 @@ package dev.millrace.writer.columns;
 import dev.millrace.table.Cell;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.FieldRules;
+import dev.millrace.table.Utf8Text;
 import dev.millrace.table.internal.ExactValue;
 import dev.millrace.table.internal.NullValue;
 import dev.millrace.writer.columns.internal.types.CellValues;
@@ -25,6 +26,9 @@ public final class TextValues {
    * as 01234, +4930 or 12E4 is more likely a code.
    */
   private static final Pattern PLAIN_NUMBER = Pattern.compile("-?(0|[1-9]\\d*)(\\.\\d+)?");
+
+  /** No longer text reads as a number or a time, so it need not be copied to find that out. */
+  private static final int LONGEST_BYTES = 2_000;
 
   private TextValues() {}
 
@@ -56,6 +60,9 @@ public final class TextValues {
    */
   public static @Nullable Object read(Cell cell, ColumnType type) {
     if (cell.type() != ColumnType.TEXT || cell.value() instanceof NullValue) {
+      return null;
+    }
+    if (cell.value() instanceof Utf8Text text && text.bytes().length > LONGEST_BYTES) {
       return null;
     }
     return switch (type) {
