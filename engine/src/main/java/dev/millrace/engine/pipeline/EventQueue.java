@@ -5,6 +5,7 @@ import dev.millrace.model.Batch;
 import java.util.ArrayDeque;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +67,13 @@ final class EventQueue implements StreamInput {
   synchronized void awaitSpace(long millis) throws InterruptedException {
     if (!closed) {
       wait(millis);
+    }
+  }
+
+  /** As {@link #awaitSpace}, but does not wait if the queue's size already passes the test. */
+  synchronized void awaitBytes(LongPredicate isFewEnough, long millis) throws InterruptedException {
+    if (!isFewEnough.test(bytes)) {
+      awaitSpace(millis);
     }
   }
 

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * and keeps the source's session alive. It pauses between {@linkplain ReadRounds rounds}.
  */
 final class ReadStage implements Stage {
+  /** A target that leaves a reply in the queue for this long counts as slow. */
+  private static final long ROOM_WAIT_MILLIS = 100;
+
   private final Source source;
   private final SourceParts parts;
   private final EventQueue queue;
@@ -18,6 +21,7 @@ final class ReadStage implements Stage {
   private final MemoryShare memory;
   private final ReadRounds rounds;
   private boolean isBetweenRounds;
+  private boolean waitsForRoom;
   private @Nullable Batch unqueued;
   private volatile boolean stopping;
 
@@ -52,8 +56,14 @@ final class ReadStage implements Stage {
         }
         return Progress.IDLE;
       }
-      if (memory.pausesReading() || !memory.hasRoomForReply(queue.bytes())) {
+      boolean hasWaitedForRoom = waitsForRoom;
+      waitsForRoom = !memory.hasRoomForReply(queue.bytes());
+      if (memory.pausesReading() || (waitsForRoom && hasWaitedForRoom)) {
         source.keepAlive();
+        return Progress.IDLE;
+      }
+      if (waitsForRoom) {
+        // The reply that was just queued is no sign of a slow target yet.
         return Progress.IDLE;
       }
       batch = source.poll(queue.pollMillis());
@@ -74,6 +84,8 @@ final class ReadStage implements Stage {
   public void awaitWork() throws InterruptedException {
     if (isBetweenRounds) {
       queue.awaitPauseEnd(Math.min(rounds.pauseMillis(), LONGEST_WAIT_MILLIS));
+    } else if (waitsForRoom) {
+      queue.awaitBytes(memory::hasRoomForReply, ROOM_WAIT_MILLIS);
     } else {
       queue.awaitSpace(LONGEST_WAIT_MILLIS);
     }

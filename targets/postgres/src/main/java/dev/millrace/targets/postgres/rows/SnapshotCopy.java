@@ -33,13 +33,6 @@ import org.slf4j.LoggerFactory;
 final class SnapshotCopy {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotCopy.class);
 
-  /**
-   * {@code COPY} must send {@link NestedValues} twice. From this share of the documents, a plain
-   * {@code INSERT} costs the server less.
-   */
-  private static final double INSERT_FROM_NESTED_SHARE = 0.25;
-
-  private final ParallelWrite.Writer insert;
   private final String table;
   private final TableShape shape;
 
@@ -54,8 +47,7 @@ final class SnapshotCopy {
 
   private volatile boolean hasFailed;
 
-  SnapshotCopy(Dialect dialect, TableShape shape, ParallelWrite.Writer insert) {
-    this.insert = insert;
+  SnapshotCopy(Dialect dialect, TableShape shape) {
     this.table = dialect.quoted(shape.name());
     this.shape = shape;
     this.fields = shape.fields().orElse(List.of());
@@ -117,7 +109,7 @@ final class SnapshotCopy {
     for (int row = 0; row < rows.ids.size(); row++) {
       copied.set(row, RowVersion.isOfSnapshot(rows.versions.get(row)));
     }
-    ArrayParameters ids = new ArrayParameters();
+    ArrayParameters ids = new ArrayParameters(connection);
     ids.addTexts(rows.ids);
     StatementQueue queue = StatementQueue.of(connection);
     // hold() sends both statements in one round trip.
@@ -128,15 +120,12 @@ final class SnapshotCopy {
           "SELECT u.n FROM unnest(?::text[]) WITH ORDINALITY AS u(id, n) WHERE (SELECT true FROM %s AS held WHERE held.id = u.id LIMIT 1)"
               .formatted(table),
           existing -> copied.clear(existing.getInt(1) - 1),
-          ids.on(connection));
+          ids.all());
       queue.add("SAVEPOINT millrace_copy");
     });
     try {
-      RowColumns added = rows.where(copied::get);
-      if (added.nestedShare() >= INSERT_FROM_NESTED_SHARE) {
-        insert.write(connection, added);
-      } else if (!copied.isEmpty()) {
-        copy(connection, added);
+      if (!copied.isEmpty()) {
+        copy(connection, rows.where(copied::get));
       }
     } catch (SQLException e) {
       // Undo the COPY, so that the caller can upsert all rows instead. If the connection is lost,

@@ -50,13 +50,12 @@ final class SnapshotWriter {
       Dialect dialect,
       TableShape shape,
       ChangeClock clock,
-      ParallelWrite.Writer insert,
       ParallelWrite.Writer upsert) {
     this.clock = clock;
     this.main = main;
     this.dialect = dialect;
     this.shape = shape;
-    this.copy = new SnapshotCopy(dialect, shape, insert);
+    this.copy = new SnapshotCopy(dialect, shape);
     this.upsert = upsert;
   }
 
@@ -95,7 +94,7 @@ final class SnapshotWriter {
         SELECT a.attname, t.typname, current_setting('transaction_isolation') = 'read committed'
           AND (SELECT count(*) FROM pg_index i WHERE i.indrelid = c.oid AND (i.indisunique OR i.indisexclusion)) = 1
         FROM pg_class c JOIN pg_attribute a ON a.attrelid = c.oid JOIN pg_type t ON t.oid = a.atttypid
-        WHERE c.oid = ?::regclass AND c.relkind = 'r' AND NOT (c.relhastriggers OR c.relhasrules OR c.relrowsecurity)
+        WHERE c.oid = ?::regclass AND c.relkind = 'r' AND NOT c.relhastriggers AND NOT c.relrowsecurity
           AND current_setting('application_name') LIKE 'millrace %'
         """,
         row -> {
