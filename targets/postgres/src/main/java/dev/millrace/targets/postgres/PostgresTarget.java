@@ -29,7 +29,6 @@ import dev.millrace.targets.TargetTraits;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.postgres.connection.PostgresUrl;
 import dev.millrace.targets.postgres.dialect.PostgresDialect;
-import dev.millrace.targets.postgres.readahead.Readers;
 import dev.millrace.targets.postgres.rows.ServerEncoding;
 import java.util.List;
 import java.util.Map;
@@ -84,9 +83,11 @@ public record PostgresTarget(
     return snapshotConnections.orElse(USUAL_SNAPSHOT_CONNECTIONS) - 1;
   }
 
-  /** How many connections a snapshot and reading ahead share, unless the latter has its own. */
-  int sharedConnections() {
-    return snapshotConnections.isPresent() ? sideConnections() : Readers.MOST_BY_DEFAULT;
+  /** The user's limit for the connections that a snapshot and reading ahead share. */
+  OptionalInt sharedConnections() {
+    return snapshotConnections.isPresent()
+        ? OptionalInt.of(sideConnections())
+        : OptionalInt.empty();
   }
 
   PostgresDialect dialect(ServerEncoding encoding) {

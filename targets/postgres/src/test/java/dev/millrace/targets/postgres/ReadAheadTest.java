@@ -77,7 +77,6 @@ class ReadAheadTest {
   private Sink sink;
   private int port = Lab.postgres().port();
   private String tables = "{}";
-  private OptionalInt snapshotConnections = OptionalInt.empty();
   private OptionalInt readers = OptionalInt.empty();
 
   @AfterEach
@@ -100,7 +99,7 @@ class ReadAheadTest {
                 Optional.empty(),
                 schema.name(),
                 settings(tables),
-                snapshotConnections,
+                OptionalInt.empty(),
                 schema.name(),
                 readers)
             .open(schema.name());
@@ -205,8 +204,7 @@ class ReadAheadTest {
   }
 
   @Test
-  void leavesItsConnectionsToASnapshotIfASettingLimitsThem() {
-    snapshotConnections = OptionalInt.of(4);
+  void leavesItsConnectionsToASnapshot() {
     start(-1);
     Delivery delivery = sendWithHeldReaders(3);
     release("writer");

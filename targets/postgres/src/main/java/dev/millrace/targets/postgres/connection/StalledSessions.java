@@ -93,8 +93,8 @@ WHERE granted AND mode <> 'AccessShareLock' AND %s AND nspname IN (%s)
   }
 
   /**
-   * Whether the holder of the {@link #SETUP_LOCK} has begun and ended no statement for a second.
-   * Also true for a session of another user, whose state is hidden.
+   * Whether the holder of the {@link #SETUP_LOCK} has waited for its client for a second. False for
+   * a session of another user, whose state is hidden, and which this user could not end.
    */
   public static boolean isSetupLockStuck(Connection connection) throws SQLException {
     // Otherwise the transaction keeps seeing its first result from pg_stat_activity.
@@ -103,7 +103,7 @@ WHERE granted AND mode <> 'AccessShareLock' AND %s AND nspname IN (%s)
         connection,
         """
         SELECT 1 FROM pg_stat_activity WHERE datname = current_database() AND pid IN (%s)
-          AND coalesce(state_change < clock_timestamp() - interval '1 second', true)
+          AND wait_event_type = 'Client' AND state_change < clock_timestamp() - interval '1 second'
         """
             .formatted(HOLDER_OF_SETUP_LOCK));
   }

@@ -18,7 +18,7 @@ public final class Readers implements AutoCloseable {
   /** The number of readers that is known to help if any number does. */
   static final int FIRST = 3;
 
-  public static final int MOST_BY_DEFAULT = 16;
+  static final int MOST_BY_DEFAULT = 16;
 
   private static final Duration CANCEL_WAIT = Duration.ofMillis(100);
 
@@ -29,7 +29,7 @@ public final class Readers implements AutoCloseable {
   private final PostgresUrl url;
   private final String pipeline;
   private final OptionalInt configured;
-  private final int sharedConnections;
+  private final OptionalInt sharedConnections;
   private final List<Reader> all = new ArrayList<>();
   private final AtomicLong readNanos = new AtomicLong();
   private final AtomicBoolean hasReportedFewer = new AtomicBoolean();
@@ -39,9 +39,11 @@ public final class Readers implements AutoCloseable {
 
   /**
    * @param configured the user's limit
-   * @param sharedConnections without that limit, readers share this many connections with snapshots
+   * @param sharedConnections without that limit, readers share this many connections with
+   *     snapshots. If it is empty too, they share as many as they want
    */
-  public Readers(PostgresUrl url, String pipeline, OptionalInt configured, int sharedConnections) {
+  public Readers(
+      PostgresUrl url, String pipeline, OptionalInt configured, OptionalInt sharedConnections) {
     this.url = url;
     this.pipeline = pipeline;
     this.configured = configured;
@@ -54,7 +56,7 @@ public final class Readers implements AutoCloseable {
 
   /** The number of readers with which reading ahead begins. */
   int first() {
-    return configured.orElse(Math.min(FIRST, sharedConnections));
+    return configured.orElse(Math.min(FIRST, sharedConnections.orElse(FIRST)));
   }
 
   /** Sets the number of readers, unless the user has. Closes any beyond it, but opens none. */
@@ -64,12 +66,12 @@ public final class Readers implements AutoCloseable {
   }
 
   private int limit() {
-    return configured.orElse(Math.min(wanted, sharedConnections - usedBySnapshot));
+    return configured.orElse(Math.min(wanted, sharedConnections.orElse(wanted) - usedBySnapshot));
   }
 
   /** Whether a snapshot has all the connections that readers would share with it. */
   synchronized boolean waitForSnapshot() {
-    return configured.isEmpty() && usedBySnapshot > 0 && usedBySnapshot == sharedConnections;
+    return configured.isEmpty() && usedBySnapshot > 0 && limit() <= 0;
   }
 
   /** Closes readers to make room for the connections that a snapshot has or is about to open. */

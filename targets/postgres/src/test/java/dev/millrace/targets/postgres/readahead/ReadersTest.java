@@ -45,14 +45,14 @@ class ReadersTest {
     admin.close();
   }
 
-  private Readers pipeline(OptionalInt configured, int shared) {
+  private Readers pipeline(OptionalInt configured, OptionalInt shared) {
     String address = "postgresql://%s@127.0.0.1:%d/postgres".formatted(role, Lab.postgres().port());
     pipelines.add(new Readers(url(address), "p" + pipelines.size(), configured, shared));
     return pipelines.getLast();
   }
 
   private Readers wantingAll(int spare) {
-    Readers readers = pipeline(OptionalInt.empty(), Readers.MOST_BY_DEFAULT);
+    Readers readers = pipeline(OptionalInt.empty(), OptionalInt.empty());
     readers.want(Readers.MOST_BY_DEFAULT);
     readers.open(readers.missing(false), spare);
     return readers;
@@ -98,8 +98,8 @@ class ReadersTest {
 
   @Test
   void aSettingIsALimit() {
-    Readers own = pipeline(OptionalInt.of(2), Readers.MOST_BY_DEFAULT);
-    Readers shared = pipeline(OptionalInt.empty(), 5);
+    Readers own = pipeline(OptionalInt.of(2), OptionalInt.empty());
+    Readers shared = pipeline(OptionalInt.empty(), OptionalInt.of(5));
 
     pipelines.forEach(it -> it.want(Readers.MOST_BY_DEFAULT));
 
