@@ -21,10 +21,12 @@ public final class CountingSockets extends SocketFactory {
   private static final Map<String, AtomicLong> COUNTS = new ConcurrentHashMap<>();
 
   private final AtomicLong roundTrips;
+  private final AtomicLong sent;
 
   /** The driver calls this. */
   public CountingSockets(String counter) {
     this.roundTrips = counter(counter);
+    this.sent = sentBytes(counter);
   }
 
   static String url(String url, String counter) {
@@ -34,6 +36,10 @@ public final class CountingSockets extends SocketFactory {
 
   static AtomicLong counter(String name) {
     return COUNTS.computeIfAbsent(name, any -> new AtomicLong());
+  }
+
+  static AtomicLong sentBytes(String name) {
+    return counter(name + " bytes");
   }
 
   @Override
@@ -59,6 +65,7 @@ public final class CountingSockets extends SocketFactory {
           @Override
           public void write(byte[] bytes, int offset, int length) throws IOException {
             hasWritten.set(true);
+            sent.addAndGet(length);
             out.write(bytes, offset, length);
           }
         };

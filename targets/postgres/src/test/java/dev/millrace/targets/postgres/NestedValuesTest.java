@@ -4,13 +4,13 @@ import static dev.millrace.sql.ColumnSetup.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.lab.EdgeValues;
+import dev.millrace.lab.Lab;
 import dev.millrace.model.Change;
-import dev.millrace.model.Generation;
 import dev.millrace.table.TableView;
 import dev.millrace.testing.GuardsData;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
+import java.util.concurrent.atomic.AtomicLong;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -55,25 +55,15 @@ class NestedValuesTest extends ConstraintFixture {
   }
 
   @Test
-  void aSnapshotOfNestedDocumentsIsInsertedWithoutCopy() {
-    open(settings("{}"));
-    deliver(order("{_id: 0, items: [0]}"));
-    execute("ALTER TABLE orders ADD COLUMN statement TEXT DEFAULT current_query()");
+  void aNestedValueIsSentOnlyOnce() {
+    AtomicLong sent = CountingSockets.sentBytes(schema.name());
+    connect(CountingSockets.url(Lab.postgres().uri(), schema.name()), "{}");
+    deliver(order("{_id: 1, items: [0]}"));
+    sent.set(0);
 
-    deliver(
-        IntStream.range(0, 600)
-            .mapToObj(id -> "{_id: %1$d, items: [%1$d, {name: 'a long name'}]}".formatted(id))
-            .map(it -> source.read(ORDERS, BsonDocument.parse(it), Generation.NONE))
-            .toArray(Change[]::new));
+    deliver(order("{_id: 1, items: ['%s']}".formatted("x".repeat(100_000))));
 
-    assertThat(
-            lines(
-                """
-                SELECT count(*) FROM orders WHERE items = document -> 'items' AND items ->> 0 = id
-                  AND statement LIKE 'INSERT%' AND statement NOT LIKE '%ON CONFLICT%'
-                """))
-        .containsExactly("599");
-    assertThat(lines("SELECT jsonb_array_length(items) FROM orders WHERE id = '0'"))
-        .containsExactly("2");
+    assertThat(sent).hasValueBetween(100_000, 150_000);
+    assertThat(lines("SELECT length(items ->> 0) FROM orders")).containsExactly("100000");
   }
 }

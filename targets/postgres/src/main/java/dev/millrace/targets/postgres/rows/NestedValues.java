@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The objects and arrays that a row has twice: in {@code document}, and in a column of their own.
- * Parsing JSON is most of the server's work. So they travel only in the document, and the server
- * copies them from its parsed form. Immutable.
+ * Parsing JSON is most of the server's work. So an upsert sends them only in the document, and the
+ * server copies them from its parsed form. Immutable.
  */
 final class NestedValues {
   /** Takes the place of such a value in its parameter. No JSON is empty. */
@@ -53,27 +53,14 @@ final class NestedValues {
     }
   }
 
-  /** Returns the size of the values that {@link #leftOut} removes. */
-  int bytes(FieldValues.Fitted row) {
-    int bytes = 0;
-    for (int column : copied) {
-      bytes += nestedBytes(row.stored()[column]);
-    }
-    return bytes;
-  }
-
   /** Removes the nested values of a row whose cells were cut from its {@code document}. */
   FieldValues.Fitted leftOut(FieldValues.Fitted row) {
     @Nullable Object[] sent = row.stored().clone();
     for (int column : copied) {
-      if (nestedBytes(sent[column]) > 0) {
+      if (sent[column] instanceof byte[] json && (json[0] == '{' || json[0] == '[')) {
         sent[column] = IN_DOCUMENT;
       }
     }
     return new FieldValues.Fitted(sent, row.mismatches(), row.causes());
-  }
-
-  private static int nestedBytes(@Nullable Object stored) {
-    return stored instanceof byte[] json && (json[0] == '{' || json[0] == '[') ? json.length : 0;
   }
 }

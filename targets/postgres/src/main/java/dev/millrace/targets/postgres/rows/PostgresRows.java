@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * escaping. {@link SnapshotWriter} chooses how to write the rows of a snapshot.
  */
 public final class PostgresRows implements RowWriter {
+  /** Each NULL needs memory once it is converted, but does not count in the size of a batch. */
+  private static final int MOST_PREPARED_CELLS = 500_000;
+
   private final Connection connection;
   private final Dialect dialect;
   private final ChangeClock clock;
@@ -67,8 +70,7 @@ public final class PostgresRows implements RowWriter {
     this.nested = new NestedValues(shape);
     this.dialect = dialect;
     this.table = dialect.quoted(shape.name());
-    this.snapshots =
-        new SnapshotWriter(connection, dialect, shape, clock, this::insert, this::upsert);
+    this.snapshots = new SnapshotWriter(connection, dialect, shape, clock, this::upsert);
     this.upsert = upsertSql(LargeValues.NONE);
     this.delete = deleteSql();
   }
@@ -141,9 +143,12 @@ public final class PostgresRows implements RowWriter {
         .anyMatch(it -> it.userType() != null)) {
       return Preparation.NONE;
     }
+    if ((long) rows.size() * fields.map(List::size).orElse(0) > MOST_PREPARED_CELLS) {
+      return Preparation.NONE;
+    }
     FieldValues counts = values.uncounted();
     RowColumns puts = converted(rows, counts, new RestWriter(dialect.columnValues(), shape));
-    // The rows of a snapshot are divided among connections first, and each encodes its share.
+    // The rows of a snapshot go by COPY, which encodes them while it sends them.
     if (puts.versions.stream().noneMatch(RowVersion::isOfSnapshot)) {
       puts.encoded = withoutTimes(puts);
     }
@@ -246,7 +251,7 @@ public final class PostgresRows implements RowWriter {
         Math.max(0, RestWriter.wholeBytes(row.json(), row.fields()) - document.length);
     rows.add(id, document, bytesInColumns, row.version(), deletedAt);
     rows.fields.add(fitted);
-    rows.nestedBytes.add(document == row.fields().cutFrom() ? nested.bytes(fitted) : 0);
+    rows.isCutFromDocument.add(document == row.fields().cutFrom());
   }
 
   @Override
@@ -263,14 +268,6 @@ public final class PostgresRows implements RowWriter {
    */
   private void upsert(Connection on, RowColumns rows) throws SQLException {
     String sql = rows.mayHaveLargeValues() ? upsertSql(largeValues(on)) : upsert;
-    Queries.enqueue(on, sql, parameters(rows).on(on));
-  }
-
-  /** Inserts rows that the table does not have. Thread-safe, like {@link #upsert}. */
-  private void insert(Connection on, RowColumns rows) throws SQLException {
-    ArrayRows given = givenRows();
-    String sql =
-        "INSERT INTO %s (%s) %s".formatted(table, String.join(", ", given.names()), given.query());
     Queries.enqueue(on, sql, parameters(rows).on(on));
   }
 
@@ -311,7 +308,7 @@ public final class PostgresRows implements RowWriter {
     if (fields.isPresent()) {
       List<FieldValues.Fitted> sent = new ArrayList<>(rows.fields);
       for (int row = 0; row < sent.size(); row++) {
-        if (rows.nestedBytes.get(row) > 0) {
+        if (rows.isCutFromDocument.get(row)) {
           sent.set(row, nested.leftOut(sent.get(row)));
         }
       }

@@ -23,8 +23,8 @@ final class RowColumns {
   private final List<Integer> sizes = new ArrayList<>();
   private long bytes;
 
-  /** For each row, the size of the {@link NestedValues} that need not be sent. */
-  final List<Integer> nestedBytes = new ArrayList<>();
+  /** For each row, whether its {@link NestedValues} are exact copies of parts of its document. */
+  final List<Boolean> isCutFromDocument = new ArrayList<>();
 
   /** The parameters of the upsert, without {@code changed_at}, if they were encoded in advance. */
   @Nullable ArrayParameters encoded;
@@ -59,7 +59,7 @@ final class RowColumns {
     versions.add(from.versions.get(row));
     deletedAt.add(from.deletedAt.get(row));
     fields.add(from.fields.get(row));
-    nestedBytes.add(from.nestedBytes.get(row));
+    isCutFromDocument.add(from.isCutFromDocument.get(row));
   }
 
   void add(String id, String version) {
@@ -71,11 +71,6 @@ final class RowColumns {
   /** The size of the documents. */
   long bytes() {
     return bytes;
-  }
-
-  /** The part of the documents that consists of {@link NestedValues}. */
-  double nestedShare() {
-    return nestedBytes.stream().mapToLong(Integer::longValue).sum() / (double) Math.max(1, bytes);
   }
 
   boolean mayHaveLargeValues() {
@@ -126,7 +121,7 @@ final class RowColumns {
     some.versions.addAll(versions.subList(from, to));
     some.deletedAt.addAll(deletedAt.subList(from, to));
     some.fields.addAll(fields.subList(from, to));
-    some.nestedBytes.addAll(nestedBytes.subList(from, to));
+    some.isCutFromDocument.addAll(isCutFromDocument.subList(from, to));
     some.sizes.addAll(sizes.subList(from, to));
     some.bytes = some.sizes.stream().mapToLong(Integer::longValue).sum();
     return some;

@@ -109,7 +109,7 @@ final class SnapshotCopy {
     for (int row = 0; row < rows.ids.size(); row++) {
       copied.set(row, RowVersion.isOfSnapshot(rows.versions.get(row)));
     }
-    ArrayParameters ids = new ArrayParameters(connection);
+    ArrayParameters ids = new ArrayParameters();
     ids.addTexts(rows.ids);
     StatementQueue queue = StatementQueue.of(connection);
     // hold() sends both statements in one round trip.
@@ -120,7 +120,7 @@ final class SnapshotCopy {
           "SELECT u.n FROM unnest(?::text[]) WITH ORDINALITY AS u(id, n) WHERE (SELECT true FROM %s AS held WHERE held.id = u.id LIMIT 1)"
               .formatted(table),
           existing -> copied.clear(existing.getInt(1) - 1),
-          ids.all());
+          ids.on(connection));
       queue.add("SAVEPOINT millrace_copy");
     });
     try {
