@@ -130,6 +130,24 @@ class RelayShapesTest extends RelayFixture {
   }
 
   @Test
+  void deliversUpdatesThatMakeDocumentsHugeWithASmallHeap() {
+    Relay relay = relay("relay", intoTable());
+    relay.run();
+    for (int id = 0; id < 8; id++) {
+      collection("a").insertOne(new BsonDocument("_id", new BsonInt32(id)));
+    }
+    settle(relay);
+    relay.kill();
+    collection("a").updateMany(new BsonDocument(), Updates.set("text", "x".repeat(15_000_000)));
+
+    relay.run();
+    settle(relay);
+
+    assertThat(relay.restarts()).as("%s", relay).isZero();
+    assertTableIsRight();
+  }
+
+  @Test
   void deliversDropsAndRenamesOfCollections() {
     Relay relay = relaying();
     insert("dropped", 1, 10);
