@@ -62,8 +62,12 @@ class ReadersTest {
     return Queries.texts(admin, "SELECT pid FROM pg_stat_activity WHERE usename = ?", role).size();
   }
 
+  private int readers() {
+    return pipelines.stream().mapToInt(Readers::count).sum();
+  }
+
   private void awaitAllConnected() {
-    await().until(() -> sessions() == pipelines.stream().mapToInt(Readers::count).sum());
+    await().until(() -> sessions() == readers());
   }
 
   @Test
@@ -77,13 +81,13 @@ class ReadersTest {
   }
 
   @Test
-  void pipelinesThatGrowAtOnceLeaveAQuarterFree() throws SQLException {
+  void pipelinesThatGrowAtOnceLeaveAQuarterFree() {
     for (int i = 0; i < 5; i++) {
       wantingAll(SPARE);
     }
-    awaitAllConnected();
 
-    assertThat(sessions()).isBetween(3, SPARE);
+    // A reader that finds no room has a session for a moment.
+    await().untilAsserted(() -> assertThat(sessions()).isEqualTo(readers()).isBetween(3, SPARE));
   }
 
   @Test
