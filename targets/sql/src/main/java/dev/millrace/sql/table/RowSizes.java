@@ -90,7 +90,7 @@ public final class RowSizes {
       values.add(dialect.columnValues().selected(column) + " AS v" + values.size());
     }
     fields.ifPresent(
-        any -> values.add(dialect.columnValues().selectedMismatches() + " AS misfits"));
+        any -> values.add(dialect.columnValues().selectedMismatches() + " AS mismatches"));
     // The limit keeps the planner from merging the two queries.
     return "SELECT * FROM (SELECT %s FROM %s LIMIT %s) AS converted WHERE %s <= %s"
         .formatted(String.join(", ", values), from, mostRows, total(lengths), mostBytes);
