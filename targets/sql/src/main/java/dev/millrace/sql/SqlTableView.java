@@ -21,14 +21,10 @@ import dev.millrace.sql.state.SuspendedTables;
 import dev.millrace.sql.state.TableNames;
 import dev.millrace.sql.state.TypeNotes;
 import dev.millrace.sql.table.ChildTables;
-import dev.millrace.sql.table.DocumentParts;
 import dev.millrace.sql.table.MismatchedRows;
-import dev.millrace.sql.table.RowSizes;
-import dev.millrace.sql.table.StoredCells;
 import dev.millrace.table.CellReader;
 import dev.millrace.table.FieldRules;
 import dev.millrace.table.MissingPart;
-import dev.millrace.table.RowBatches;
 import dev.millrace.table.RowFields;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableView;
@@ -40,8 +36,6 @@ import dev.millrace.writer.columns.Layout;
 import dev.millrace.writer.columns.OptionalColumns;
 import dev.millrace.writer.columns.ValuesAsText;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -49,8 +43,6 @@ import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,25 +61,14 @@ public final class SqlTableView implements OwnedTables {
   /** A table with fewer rows is read whole in a moment. */
   private static final long SMALL_TABLE_ROWS = 50_000;
 
-  /** The number of keys in one query, within every database's limit for parameters. */
-  private static final int KEYS_AT_ONCE = 500;
-
-  /** {@link #KEYS_AT_ONCE} rows of this size are one batch of {@link RowBatches}. */
-  private static final long SMALL_ROW_BYTES = 8 << 10;
-
-  private static final String DOCUMENT = "CAST(document AS TEXT)";
-
-  /** The index of the first field column in a result, after id, document and version. */
-  private static final int FIRST_FIELD = 4;
-
   private final Database database;
   private final TableOptions config;
   private final Function<RawValue, String> key;
   private final SqlDeadLetterStore deadLetters;
   private final String pipeline;
   private final CellReader cells;
+  private final StoredRows storedRows;
   private final Map<Layout, DocumentCells> documents = new EnumMap<>(Layout.class);
-  private final JsonBuffer rowJson = new JsonBuffer();
   private final Supplier<Optional<TableView>> another;
 
   /**
@@ -95,9 +76,6 @@ public final class SqlTableView implements OwnedTables {
    * values all fit their columns. {@link #missingValues} need not convert them again.
    */
   private final Set<RawValue> fitting = new HashSet<>();
-
-  /** The collections in which most of the rows that were last measured are not small. */
-  private final Set<Namespace> withLargeRows = new HashSet<>();
 
   private boolean isShowingRows;
 
@@ -120,45 +98,15 @@ public final class SqlTableView implements OwnedTables {
     this.key = key;
     this.pipeline = pipeline;
     this.cells = CellReader.withOptionalCells(config.columns().rules());
+    this.storedRows = new StoredRows(database.dialect());
     this.deadLetters = new SqlDeadLetterStore(database, pipeline);
-  }
-
-  /**
-   * A table that has Millrace's columns.
-   *
-   * @param fields its columns for fields; empty if it stores only whole documents
-   * @param children the readers of its child tables
-   */
-  private record Found(
-      String name,
-      OptionalColumns columns,
-      Layout layout,
-      Optional<List<FieldColumn>> fields,
-      FieldValues values,
-      List<ChildTableView> children,
-      MissingParts missing,
-      UnreadTextView texts,
-      Set<String> acceptingPaths) {
-    List<MissingField> roundedNumbers(FieldValues.Fitted values, RowFields row) {
-      return RoundedNumbers.in(fields.orElse(List.of()), values, row.cells(), "");
-    }
-
-    /** Whether the other is the same table, perhaps with more columns and child tables. */
-    boolean isPartOf(Found other) {
-      return name.equals(other.name)
-          && columns.equals(other.columns)
-          && layout == other.layout
-          && acceptingPaths.equals(other.acceptingPaths)
-          && other.fields.orElse(List.of()).containsAll(fields.orElse(List.of()))
-          && children.stream().allMatch(it -> other.children.stream().anyMatch(it::isPartOf));
-    }
   }
 
   /**
    * The cached definition of each table. An entry is kept if the table only gains field columns or
    * child tables, so that documents and rows are compared on the same columns.
    */
-  private final Map<Namespace, Found> known = new HashMap<>();
+  private final Map<Namespace, ViewedTable> known = new HashMap<>();
 
   @Override
   public void forgetColumns(Namespace namespace) {
@@ -179,7 +127,7 @@ public final class SqlTableView implements OwnedTables {
     return config.json();
   }
 
-  private @Nullable Found knownTable(Namespace namespace) {
+  private @Nullable ViewedTable knownTable(Namespace namespace) {
     if (!known.containsKey(namespace)) {
       database.read("reading the columns of a table in", it -> table(it, namespace));
     }
@@ -188,7 +136,7 @@ public final class SqlTableView implements OwnedTables {
 
   @Override
   public List<MissingPart> missingParts(Namespace namespace, RawValue document) {
-    Found table = knownTable(namespace);
+    ViewedTable table = knownTable(namespace);
     return table == null || table.missing().isEmpty()
         ? List.of()
         : table.missing().neededBy(cells.read(namespace, document.bytes(), document.offset()));
@@ -218,7 +166,7 @@ public final class SqlTableView implements OwnedTables {
 
   @Override
   public void spell(Namespace namespace, RawValue document, JsonBuffer out) {
-    Found table = knownTable(namespace);
+    ViewedTable table = knownTable(namespace);
     if (table == null || table.fields().isEmpty()) {
       OwnedTables.super.spell(namespace, document, out);
       return;
@@ -241,7 +189,7 @@ public final class SqlTableView implements OwnedTables {
 
   @Override
   public List<MissingField> missingValues(Namespace namespace, RawValue document) {
-    Found table = knownTable(namespace);
+    ViewedTable table = knownTable(namespace);
     if (table == null || table.fields().isEmpty()) {
       return List.of();
     }
@@ -276,7 +224,7 @@ public final class SqlTableView implements OwnedTables {
     return key(RawValue.of(ExactBson.document(document).getOrDefault("_id", BsonNull.VALUE)));
   }
 
-  private List<String> valuesAsText(Namespace namespace, Found table, RowFields row) {
+  private List<String> valuesAsText(Namespace namespace, ViewedTable table, RowFields row) {
     FieldRules rules = config.columns().rules().of(namespace);
     List<String> paths =
         new ArrayList<>(ValuesAsText.paths(table.values(), row.cells(), rules, ""));
@@ -362,9 +310,9 @@ public final class SqlTableView implements OwnedTables {
         "counting missing values in",
         connection -> {
           Map<MissingField, Long> counts = new HashMap<>();
-          Found table = table(connection, namespace).orElse(null);
+          ViewedTable table = table(connection, namespace).orElse(null);
           if (table != null && table.fields().isPresent()) {
-            rows.count(connection, table.name(), "id", notDeletedCondition(table))
+            rows.count(connection, table.name(), "id", table.notDeletedCondition())
                 .forEach((field, count) -> counts.put(MissingField.of(field), count));
             for (ChildTableView child : table.children()) {
               rows.count(connection, child.table(), ChildTables.PARENT, "TRUE")
@@ -396,18 +344,19 @@ public final class SqlTableView implements OwnedTables {
     return database.read(
         "reading keys from",
         connection -> {
-          Optional<Found> table = table(connection, namespace);
+          Optional<ViewedTable> table = table(connection, namespace);
           return table.isPresent() ? keys(connection, table.get(), after, most) : List.of();
         });
   }
 
-  private List<String> keys(Connection connection, Found table, @Nullable String after, int most)
+  private List<String> keys(
+      Connection connection, ViewedTable table, @Nullable String after, int most)
       throws SQLException {
     List<String> pages = new ArrayList<>();
     String alive =
         table.columns().hasDeletedAt()
-            ? ranges(connection, table).forPage(notDeletedCondition(table), after, most)
-            : notDeletedCondition(table);
+            ? ranges(connection, table).forPage(table.notDeletedCondition(), after, most)
+            : table.notDeletedCondition();
     pages.add(page(quoted(table), "id", alive, after, most));
     for (ChildTableView child : table.children()) {
       // Include the parent ids of child rows, to find child rows whose parent row is missing.
@@ -433,16 +382,16 @@ public final class SqlTableView implements OwnedTables {
         database.read(
             "counting rows in",
             connection -> {
-              Optional<Found> table = table(connection, namespace);
+              Optional<ViewedTable> table = table(connection, namespace);
               return table.isPresent() ? count(connection, table.get(), most) : 0L;
             }));
   }
 
-  private long count(Connection connection, Found table, long most) throws SQLException {
-    return ranges(connection, table).count(notDeletedCondition(table), most);
+  private long count(Connection connection, ViewedTable table, long most) throws SQLException {
+    return ranges(connection, table).count(table.notDeletedCondition(), most);
   }
 
-  private KeyRanges ranges(Connection connection, Found table) {
+  private KeyRanges ranges(Connection connection, ViewedTable table) {
     return new KeyRanges(connection, database.dialect(), table.name());
   }
 
@@ -451,17 +400,17 @@ public final class SqlTableView implements OwnedTables {
     return database.read(
         "reading keys from",
         connection -> {
-          Optional<Found> table = table(connection, namespace);
+          Optional<ViewedTable> table = table(connection, namespace);
           return table.isPresent() ? existing(connection, table.get(), keys) : Set.of();
         });
   }
 
-  private Set<String> existing(Connection connection, Found table, Collection<String> keys)
+  private Set<String> existing(Connection connection, ViewedTable table, Collection<String> keys)
       throws SQLException {
     List<String> queries = new ArrayList<>();
     queries.add(
         "SELECT id FROM %s WHERE %s AND id IN"
-            .formatted(quoted(table), notDeletedCondition(table)));
+            .formatted(quoted(table), table.notDeletedCondition()));
     for (ChildTableView child : table.children()) {
       queries.add(
           "SELECT DISTINCT %1$s FROM %2$s WHERE %1$s IN"
@@ -479,156 +428,17 @@ public final class SqlTableView implements OwnedTables {
     fitting.clear();
     isShowingRows = true;
     try {
-      show(namespace, List.copyOf(keys), shown);
+      database.read(
+          "reading rows from",
+          connection -> {
+            Optional<ViewedTable> table = table(connection, namespace);
+            if (table.isPresent()) {
+              storedRows.show(connection, table.get(), List.copyOf(keys), shown);
+            }
+            return true;
+          });
     } finally {
       isShowingRows = false;
-    }
-  }
-
-  private void show(Namespace namespace, List<String> all, Shown shown) {
-    database.read(
-        "reading rows from",
-        connection -> {
-          Optional<Found> table = table(connection, namespace);
-          table.ifPresent(it -> it.texts().clear());
-          for (int at = 0; table.isPresent() && at < all.size(); at += KEYS_AT_ONCE) {
-            List<String> some = all.subList(at, Math.min(all.size(), at + KEYS_AT_ONCE));
-            show(connection, namespace, table.get(), some, shown);
-          }
-          return true;
-        });
-  }
-
-  /** Reads the small rows at once. The others are measured first, so that they fit into memory. */
-  private void show(
-      Connection connection, Namespace namespace, Found table, List<String> keys, Shown shown)
-      throws SQLException {
-    Set<String> unread = new LinkedHashSet<>(keys);
-    if (table.children().isEmpty()
-        && table.columns().hasUniqueId()
-        && !withLargeRows.contains(namespace)) {
-      Map<String, Long> limits = new LinkedHashMap<>();
-      keys.forEach(it -> limits.put(it, SMALL_ROW_BYTES));
-      RowBatches.read(
-          table.name(),
-          limits,
-          batch -> unread.removeAll(rows(connection, table, batch, /* onlySmall= */ true, shown)));
-    }
-    if (unread.isEmpty()) {
-      return;
-    }
-    Map<String, Long> sizes = sizes(connection, table, List.copyOf(unread));
-    if (sizes.values().stream().filter(it -> it > SMALL_ROW_BYTES).count() > keys.size() / 2) {
-      withLargeRows.add(namespace);
-    } else {
-      withLargeRows.remove(namespace);
-    }
-    RowBatches.read(
-        table.name(),
-        sizes,
-        batch -> rows(connection, table, batch, /* onlySmall= */ false, shown));
-  }
-
-  private Map<String, Long> sizes(Connection connection, Found table, List<String> keys)
-      throws SQLException {
-    RowSizes sizes = new RowSizes(connection, database.dialect(), keys);
-    sizes.add(table.name(), "id", DOCUMENT, table.fields().orElse(List.of()));
-    for (ChildTableView child : table.children()) {
-      sizes.add(child.table(), ChildTables.PARENT, ChildTables.PARENT, child.columns());
-    }
-    return sizes.bytes();
-  }
-
-  /** Returns the keys of the rows that it has shown. */
-  private Set<String> rows(
-      Connection connection, Found table, List<String> keys, boolean onlySmall, Shown shown)
-      throws SQLException {
-    Optional<List<FieldColumn>> read = columnsToRead(connection, table);
-    DocumentParts parts = new DocumentParts(database.dialect(), read.orElse(List.of()));
-    // Read the document as bytes: a String can be twice as large, and would only be parsed.
-    List<String> own =
-        List.of("id", DOCUMENT, table.columns().versioned() ? "version" : "CAST(NULL AS TEXT)");
-    String from =
-        "%s WHERE %s AND id IN (%s)"
-            .formatted(
-                quoted(table),
-                notDeletedCondition(table),
-                String.join(", ", Collections.nCopies(keys.size(), "?")));
-    String sql =
-        onlySmall
-            ? RowSizes.selectSmall(
-                database.dialect(), own, read, from, keys.size(), SMALL_ROW_BYTES)
-            : "SELECT %s%s FROM %s"
-                .formatted(
-                    String.join(", ", own), StoredCells.selected(database.dialect(), read), from);
-    List<Map<String, List<ChildTableView.Element>>> items = new ArrayList<>();
-    for (ChildTableView child : table.children()) {
-      items.add(child.read(connection, keys));
-    }
-    Set<String> seen = new HashSet<>();
-    Set<String> orphans = new HashSet<>();
-    items.forEach(byParent -> orphans.addAll(byParent.keySet()));
-    try (PreparedStatement select = connection.prepareStatement(sql)) {
-      for (int i = 0; i < keys.size(); i++) {
-        select.setString(i + 1, keys.get(i));
-      }
-      try (ResultSet row = select.executeQuery()) {
-        while (row.next()) {
-          String id = row.getString(1);
-          orphans.remove(id);
-          // A second row with the same id must count as a difference.
-          byte[] document = seen.add(id) ? row.getBytes(2) : null;
-          if (document != null && read.isPresent()) {
-            FieldValues.Fitted values =
-                StoredCells.row(database.dialect(), read.get(), row, FIRST_FIELD);
-            byte[] whole =
-                table.layout().hasRest() ? parts.whole(id, document, values.stored()) : document;
-            StoredCells.ignoreDefaults(read.get(), whole, values.stored());
-            document = withColumns(whole, table, id, values, items);
-          }
-          shown.row(id, document, row.getString(3));
-        }
-      }
-    }
-    orphans.forEach(shown::orphans);
-    return seen;
-  }
-
-  /**
-   * Returns the compared columns. With {@code document: rest}, those that the table has gained
-   * since follow them, because they have parts of the documents.
-   */
-  private Optional<List<FieldColumn>> columnsToRead(Connection connection, Found table)
-      throws SQLException {
-    if (!table.layout().hasRest()) {
-      return table.fields();
-    }
-    List<FieldColumn> present =
-        new ColumnCatalog(database.dialect(), connection).presentWithMaps(table.name());
-    return table
-        .fields()
-        .map(it -> Stream.concat(it.stream(), present.stream()).distinct().toList());
-  }
-
-  private byte[] withColumns(
-      byte[] document,
-      Found table,
-      String id,
-      FieldValues.Fitted values,
-      List<Map<String, List<ChildTableView.Element>>> items) {
-    String mismatches = StoredCells.mismatchesOf(table.fields().orElseThrow(), values.mismatches());
-    try {
-      JsonBuffer json = rowJson.raw(document);
-      FieldValues.Fitted row = new FieldValues.Fitted(values.stored(), mismatches);
-      table.values().show(table.texts().row(id, document, row), json);
-      for (int i = 0; i < items.size(); i++) {
-        ChildTableView child = table.children().get(i);
-        List<ChildTableView.Element> elements = items.get(i).getOrDefault(id, List.of());
-        child.show(table.texts().elements(id, document, child, elements), json);
-      }
-      return json.toByteArray();
-    } finally {
-      rowJson.clear();
     }
   }
 
@@ -647,7 +457,7 @@ public final class SqlTableView implements OwnedTables {
   }
 
   private boolean awaitsColumns(Connection connection, Namespace namespace) throws SQLException {
-    Found table = table(connection, namespace).orElse(null);
+    ViewedTable table = table(connection, namespace).orElse(null);
     if (table == null) {
       return false;
     }
@@ -659,7 +469,8 @@ public final class SqlTableView implements OwnedTables {
   }
 
   /** Returns the collection's table; empty if it is missing or lacks Millrace's columns. */
-  private Optional<Found> table(Connection connection, Namespace namespace) throws SQLException {
+  private Optional<ViewedTable> table(Connection connection, Namespace namespace)
+      throws SQLException {
     TableNames names = new TableNames(database.dialect(), connection, config.name());
     Optional<String> name = names.exists() ? names.of(namespace) : Optional.empty();
     if (name.isEmpty()) {
@@ -691,8 +502,8 @@ public final class SqlTableView implements OwnedTables {
             namespace,
             documents.computeIfAbsent(layout, it -> new DocumentCells(config, it)),
             fields.orElse(List.of()));
-    Found found =
-        new Found(
+    ViewedTable found =
+        new ViewedTable(
             name.get(),
             columns.get(),
             layout,
@@ -702,7 +513,7 @@ public final class SqlTableView implements OwnedTables {
             missing,
             texts,
             acceptingPaths(connection, name.get(), children));
-    Found before = known.get(namespace);
+    ViewedTable before = known.get(namespace);
     if (before != null && before.isPartOf(found)) {
       return Optional.of(before);
     }
@@ -713,12 +524,8 @@ public final class SqlTableView implements OwnedTables {
     return Optional.of(found);
   }
 
-  private String quoted(Found table) {
+  private String quoted(ViewedTable table) {
     return database.dialect().quoted(table.name());
-  }
-
-  private static String notDeletedCondition(Found table) {
-    return table.columns().hasDeletedAt() ? "deleted_at IS NULL" : "id IS NOT NULL";
   }
 
   @Override
