@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.engine.pipeline.Stage.Progress;
 import dev.millrace.engine.snapshot.StreamInput.Urgency;
 import dev.millrace.engine.supervisor.Fakes;
+import dev.millrace.internal.memory.MemoryBudget;
+import dev.millrace.internal.memory.MemoryDemand;
+import dev.millrace.internal.memory.MemoryDemand.Limit;
 import dev.millrace.internal.memory.MemoryShare;
 import dev.millrace.model.Batch;
 import dev.millrace.model.Position;
@@ -78,9 +81,32 @@ class ReadStageTest {
     assertThat(reader.step()).isEqualTo(Progress.DONE);
   }
 
+  @Test
+  void inASmallHeapPollsOnlyAfterAFullReplyHasLeftTheQueue() throws InterruptedException {
+    Limit usual = new Limit(32 << 20, false);
+    MemoryBudget small = new MemoryBudget(247 << 20, () -> 0);
+    reader = reader(Duration.ZERO, small.join(new MemoryDemand(usual, usual)));
+    queue.offer(Fakes.emptyBatch(15 << 20));
+
+    assertThat(reader.step()).isEqualTo(Progress.IDLE);
+    assertThat(source.keptAlive).as("the target has had no time yet").isZero();
+    assertThat(reader.step()).isEqualTo(Progress.IDLE);
+    assertThat(source.keptAlive).isOne();
+    assertThat(source.polledAt).isEmpty();
+
+    queue.poll();
+    queue.awaitBytes(bytes -> bytes == 0, Long.MAX_VALUE);
+    assertThat(reader.step()).isEqualTo(Progress.WORKED);
+    assertThat(source.polledAt).hasSize(1);
+  }
+
   private ReadStage reader(Duration gather) {
+    return reader(gather, MemoryShare.unlimited());
+  }
+
+  private ReadStage reader(Duration gather, MemoryShare memory) {
     ReadRounds rounds = new ReadRounds(gather, () -> millis * 1_000_000L);
-    return new ReadStage(source, queue, new MetricsRecorder(), MemoryShare.unlimited(), rounds);
+    return new ReadStage(source, queue, new MetricsRecorder(), memory, rounds);
   }
 
   /** The polls end in these ways by turns. Time passes only while the reader is idle. */

@@ -81,7 +81,11 @@ public final class Fakes {
   }
 
   public static Batch emptyBatch() {
-    return new Changes(List.of(), position(0), 1, n -> {});
+    return emptyBatch(1);
+  }
+
+  public static Batch emptyBatch(long bytes) {
+    return new Changes(List.of(), position(0), bytes, n -> {});
   }
 
   static int number(Change change) {
