@@ -39,7 +39,8 @@ final class SnapshotOrder {
   }
 
   boolean mayRead(Namespace child) {
-    return parents.getOrDefault(child, Set.of()).stream()
+    return !parents.containsKey(child)
+        || parents.get(child).stream()
             .flatMap(this::running)
             .allMatch(CollectionSnapshot::hasEmittedAllRows)
         || holdsStream(child);

@@ -84,6 +84,15 @@ public interface StatementQueue {
   /** Adds a query. The reader has got all rows when {@link #await} returns. */
   void addQuery(String sql, RowReader reader, @Nullable Object... parameters) throws SQLException;
 
+  /**
+   * As {@link #addQuery}, for a query that has no effect. If several tasks add the same one with no
+   * other statement between, it runs once, and each reader gets its rows.
+   */
+  default void addLookup(String sql, RowReader reader, @Nullable Object... parameters)
+      throws SQLException {
+    addQuery(sql, reader, parameters);
+  }
+
   /** Returns when the statements that were added have run. */
   default void await() throws SQLException {}
 

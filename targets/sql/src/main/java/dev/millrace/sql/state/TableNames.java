@@ -254,9 +254,10 @@ public final class TableNames {
   private String free(Namespace namespace, Condition inUse) throws SQLException {
     Condition taken = it -> inUse.holds(it) || isReservedAgainst(namespace, it);
     String name = former.nameOf(namespace, configured(namespace)).orElse(configured(namespace));
-    if (hasUnrecordedSubstitute(namespace) || taken.holds(name)) {
-      name = dialect.fitting(namespace.toString());
+    if (!hasUnrecordedSubstitute(namespace) && !taken.holds(name)) {
+      return name;
     }
+    name = dialect.fitting(namespace.toString());
     while (taken.holds(name)) {
       name = dialect.fitting("_" + name);
     }

@@ -5,6 +5,7 @@ import dev.millrace.source.PrivateFields;
 import dev.millrace.sql.database.ColumnDefinition;
 import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.database.SqlMetadata;
+import dev.millrace.sql.database.StatementQueue;
 import dev.millrace.sql.database.TableNumbering;
 import dev.millrace.targets.postgres.rows.Identifiers;
 import dev.millrace.targets.postgres.rows.PartitionedTables;
@@ -33,17 +34,21 @@ record PostgresMetadata(PostgresDialect dialect) implements SqlMetadata {
    */
   private static final String SCHEMA = "to_regnamespace(quote_ident(?))";
 
+  private static final String EXISTS =
+      """
+      SELECT 1 FROM pg_class
+      WHERE relnamespace = %s AND relname = ? AND relkind IN ('r', 'p', 'v', 'm', 'f')
+      """
+          .formatted(SCHEMA);
+
   @Override
   public boolean exists(Connection connection, String name) throws SQLException {
-    return Queries.any(
-        connection,
-        """
-        SELECT 1 FROM pg_class
-        WHERE relnamespace = %s AND relname = ? AND relkind IN ('r', 'p', 'v', 'm', 'f')
-        """
-            .formatted(SCHEMA),
-        dialect.schemaOf(name),
-        name);
+    // The tasks of hundreds of collections ask for the same table of Millrace's own.
+    AtomicBoolean exists = new AtomicBoolean();
+    StatementQueue queue = StatementQueue.of(connection);
+    queue.addLookup(EXISTS, row -> exists.set(true), dialect.schemaOf(name), name);
+    queue.await();
+    return exists.get();
   }
 
   /**

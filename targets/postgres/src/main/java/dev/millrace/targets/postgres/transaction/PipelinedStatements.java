@@ -13,6 +13,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -235,6 +236,32 @@ public final class PipelinedStatements implements StatementQueue {
       enqueue(new Queued(sql, parameters, reader, collection));
     } else {
       immediate.addQuery(sql, reader, parameters);
+    }
+  }
+
+  @Override
+  public void addLookup(String sql, RowReader reader, @Nullable Object... parameters)
+      throws SQLException {
+    if (!isHolding) {
+      immediate.addQuery(sql, reader, parameters);
+    } else if (!queued.isEmpty()
+        && !isSilentTooLong()
+        && queued.getLast().reader() instanceof SharedRows shared
+        && queued.getLast().sql().equals(sql)
+        && Arrays.equals(queued.getLast().parameters(), parameters)) {
+      shared.readers().add(reader);
+    } else {
+      addQuery(sql, new SharedRows(new ArrayList<>(List.of(reader))), parameters);
+    }
+  }
+
+  /** Passes each row of a lookup to all tasks that have asked for it. */
+  private record SharedRows(List<RowReader> readers) implements RowReader {
+    @Override
+    public void take(ResultSet row) throws SQLException {
+      for (RowReader each : readers) {
+        each.take(row);
+      }
     }
   }
 
