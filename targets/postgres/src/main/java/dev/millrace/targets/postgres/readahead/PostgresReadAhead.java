@@ -55,9 +55,6 @@ public final class PostgresReadAhead implements ReadAhead {
 
   private long renewedAtNanos;
 
-  /** The number that {@code readers} was last told to have. */
-  private int wanted = Readers.FIRST;
-
   public PostgresReadAhead(
       Database main, Supplier<PostgresSession> session, TableName template, Readers readers) {
     this.main = main;
@@ -131,8 +128,7 @@ public final class PostgresReadAhead implements ReadAhead {
     policy.probed(waitNanos, keys.rows());
     if (policy.isOn()) {
       count.restart();
-      wanted = count.wanted();
-      readers.want(wanted);
+      readers.want(count.wanted());
       readers.queue.limitRows(
           (int) Math.min(MOST_ROWS_OF_READ, READ_NANOS / waitNanos),
           attempt(probe::cachePages).orElse(0L) / CACHE_PAGES_FOR_ROW);
@@ -144,10 +140,7 @@ public final class PostgresReadAhead implements ReadAhead {
   }
 
   private void followCount() {
-    int next = Math.min(count.wanted(), readers.queue.mostReaders());
-    if (next != wanted) {
-      wanted = next;
-      readers.want(next);
+    if (readers.want(Math.min(count.wanted(), readers.queue.mostReaders()))) {
       openMissing();
       LOG.debug("{}: reading ahead over {} connections", main.name(), readers.count());
     }

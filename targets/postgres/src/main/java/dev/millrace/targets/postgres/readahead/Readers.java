@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 public final class Readers implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Readers.class);
 
-  /** The number of readers that is known to help if any number does. */
+  /** Reading ahead begins with this many readers. {@link ReaderCount} then tries more. */
   static final int FIRST = 3;
 
   static final int MOST_BY_DEFAULT = 16;
@@ -59,10 +59,16 @@ public final class Readers implements AutoCloseable {
     return configured.orElse(Math.min(FIRST, sharedConnections.orElse(FIRST)));
   }
 
-  /** Sets the number of readers, unless the user has. Closes any beyond it, but opens none. */
-  synchronized void want(int count) {
+  /**
+   * Sets the number of readers, unless the user has. Closes any beyond it, but opens none.
+   *
+   * @return whether the number differs from the former one
+   */
+  synchronized boolean want(int count) {
+    boolean differs = count != wanted;
     wanted = count;
     shrinkTo(limit());
+    return differs;
   }
 
   private int limit() {
