@@ -55,6 +55,9 @@ final class NestedValues {
 
   /** Removes the nested values of a row whose cells were cut from its {@code document}. */
   FieldValues.Fitted leftOut(FieldValues.Fitted row) {
+    if (copied.length == 0) {
+      return row;
+    }
     @Nullable Object[] sent = row.stored().clone();
     for (int column : copied) {
       if (sent[column] instanceof byte[] json && (json[0] == '{' || json[0] == '[')) {

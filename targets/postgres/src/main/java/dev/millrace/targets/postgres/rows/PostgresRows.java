@@ -17,13 +17,13 @@ import dev.millrace.writer.columns.internal.RestWriter;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -152,7 +152,8 @@ public final class PostgresRows implements RowWriter {
     if (puts.versions.stream().noneMatch(RowVersion::isOfSnapshot)) {
       puts.encoded = withoutTimes(puts);
     }
-    Prepared result = new Prepared(withDocuments(rows), puts, counts);
+    List<Row> sources = rows.values().stream().filter(PostgresRows::hasDocument).toList();
+    Prepared result = new Prepared(sources, puts, counts);
     prepared.add(result);
     return result;
   }
@@ -169,9 +170,14 @@ public final class PostgresRows implements RowWriter {
     }
 
     @SuppressWarnings("ReferenceEquality") // Equal rows can belong to different ids.
-    boolean isOf(List<Row> rows) {
-      return rows.size() == sources.size()
-          && IntStream.range(0, rows.size()).allMatch(it -> rows.get(it) == sources.get(it));
+    boolean isOf(Map<String, Row> rows) {
+      Iterator<Row> expected = sources.iterator();
+      for (Row row : rows.values()) {
+        if (hasDocument(row) && !(expected.hasNext() && expected.next() == row)) {
+          return false;
+        }
+      }
+      return !expected.hasNext();
     }
 
     @Override
@@ -180,10 +186,8 @@ public final class PostgresRows implements RowWriter {
     }
   }
 
-  private static List<Row> withDocuments(Map<String, Row> rows) {
-    return rows.values().stream()
-        .filter(it -> it instanceof Row.Put || it instanceof Row.Marked)
-        .toList();
+  private static boolean hasDocument(Row row) {
+    return row instanceof Row.Put || row instanceof Row.Marked;
   }
 
   @Override
@@ -210,9 +214,8 @@ public final class PostgresRows implements RowWriter {
   }
 
   private RowColumns preparedOrConverted(Map<String, Row> rows) {
-    List<Row> sources = withDocuments(rows);
     for (Prepared each : prepared) {
-      if (each.isOf(sources)) {
+      if (each.isOf(rows)) {
         values.include(each.counts);
         return each.puts;
       }
