@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param cutFrom the document as plain JSON, if the cells of its top-level objects and arrays are
  *     copies of their parts of it; otherwise null
  */
-@SuppressWarnings("ArrayRecordComponent") // never compared
+@SuppressWarnings("ArrayRecordComponent") // Only the identity of cutFrom counts.
 public record RowFields(
     List<Cell> cells, List<Item> items, @Nullable RawValue document, byte @Nullable [] cutFrom) {
   public static final RowFields NONE = new RowFields(List.of(), List.of());

@@ -27,7 +27,10 @@ public final class TextValues {
    */
   private static final Pattern PLAIN_NUMBER = Pattern.compile("-?(0|[1-9]\\d*)(\\.\\d+)?");
 
-  /** No longer text reads as a number or a time, so it need not be copied to find that out. */
+  /**
+   * Numbers and times are shorter than this. Decoding a huge text to test it would double its
+   * memory.
+   */
   private static final int LONGEST_BYTES = 2_000;
 
   private TextValues() {}

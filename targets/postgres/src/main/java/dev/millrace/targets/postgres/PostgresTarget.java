@@ -78,7 +78,7 @@ public record PostgresTarget(
     this(url, login, schema, tables, OptionalInt.empty(), schema, OptionalInt.empty());
   }
 
-  /** How many connections write a snapshot beside the main one. */
+  /** How many connections write a snapshot in addition to the main one. */
   int sideConnections() {
     return snapshotConnections.orElse(USUAL_SNAPSHOT_CONNECTIONS) - 1;
   }

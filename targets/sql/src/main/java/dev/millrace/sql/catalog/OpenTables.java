@@ -55,7 +55,10 @@ final class OpenTables {
     shared.put(namespace, table);
   }
 
-  /** Thread-safe. The table can be closed at any moment. */
+  /**
+   * Like {@link #get}, for any thread. The writing thread can close the returned table at any
+   * moment.
+   */
   @Nullable Table peek(Namespace namespace) {
     return shared.get(namespace);
   }

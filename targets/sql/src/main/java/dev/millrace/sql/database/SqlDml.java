@@ -19,7 +19,10 @@ public interface SqlDml {
   /** The condition that two lists of values look the same to a reader. NULL equals NULL. */
   String areSame(List<String> some, List<String> others);
 
-  /** A quick condition that holds if two {@code jsonb} values look the same to a reader. */
+  /**
+   * A quick test that precedes {@link #areSame}. If it is false, the two {@code jsonb} values
+   * differ. If it is true, they still can.
+   */
   default String mayBeSameJson(String one, String other) {
     return one + " = " + other;
   }

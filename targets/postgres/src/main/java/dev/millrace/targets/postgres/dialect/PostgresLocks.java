@@ -30,13 +30,14 @@ final class PostgresLocks implements SqlLocks {
   private static final Duration VACUUM_YIELDS = Duration.ofMillis(1_500);
 
   /**
-   * With a pause of a tenth of a second, that is enough for the starts of hundreds of pipelines.
+   * The attempts are 0.1 s apart, so a start waits for about 30 s. Hundreds of other pipelines can
+   * start in that time.
    */
   private static final int MOST_SETUP_ATTEMPTS = 300;
 
   /**
-   * The short timeout finds a frozen holder. But it would also end most of the pipelines that start
-   * at once, so this waits as long as their starts take turns.
+   * Polls for the lock while its holder makes progress. If many pipelines start at once, most of
+   * them would otherwise run into the short timeout, which is meant for a frozen holder.
    */
   @Override
   public void lockSetup(Connection connection) throws SQLException {

@@ -11,10 +11,13 @@ import org.jspecify.annotations.Nullable;
  * compares the times. Not thread-safe.
  */
 final class ReaderCount {
-  /** Few steps, because each costs a batch, and a backlog may have only a dozen. */
+  /**
+   * The numbers of readers to try. They are few, because a trial takes at least one batch, and a
+   * whole backlog may have only a dozen.
+   */
   private static final List<Integer> STEPS = List.of(Readers.FIRST, 8, Readers.MOST_BY_DEFAULT);
 
-  /** The higher number must be this much faster to be worth its connections. */
+  /** More readers stay only if they make batches faster by this factor. */
   private static final double LEAST_GAIN = 1.15;
 
   /** More readers are tried only if each one reads for this part of the time of a write. */
