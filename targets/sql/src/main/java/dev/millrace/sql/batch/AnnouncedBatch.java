@@ -4,10 +4,13 @@ import dev.millrace.sink.batch.Parcel;
 import dev.millrace.sql.catalog.Catalog;
 import dev.millrace.sql.database.ReadAhead;
 import dev.millrace.sql.database.RowWriter;
+import dev.millrace.sql.table.Table;
+import dev.millrace.table.Row;
 import dev.millrace.table.TableParcel;
 import dev.millrace.table.TableStep;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -24,10 +27,14 @@ public final class AnnouncedBatch extends ForwardingBatch {
    */
   private static final long MOST_CONVERTED_BYTES = 12L << 20;
 
+  /** Each NULL needs memory once it is converted, but does not count in the size of a batch. */
+  private static final long MOST_CONVERTED_CELLS = 500_000;
+
   private final ReadAhead readAhead;
   private final Supplier<Optional<Catalog>> busyTables;
   private final TableParcel batch;
   private final List<RowWriter.Preparation> converted = new ArrayList<>();
+  private long cellsLeft = MOST_CONVERTED_CELLS;
   private @Nullable Announcement announced;
 
   /**
@@ -62,8 +69,17 @@ public final class AnnouncedBatch extends ForwardingBatch {
   private void convert(Catalog tables) {
     for (TableStep step : batch.steps()) {
       if (step instanceof TableStep.Rows rows) {
-        rows.byNamespace().forEach((name, its) -> converted.add(tables.convertAhead(name, its)));
+        rows.byNamespace()
+            .forEach((name, its) -> tables.peek(name).ifPresent(table -> convert(table, its)));
       }
+    }
+  }
+
+  private void convert(Table table, Map<String, Row> rows) {
+    long cells = (long) rows.size() * table.shape().fields().map(List::size).orElse(0);
+    if (cells <= cellsLeft) {
+      cellsLeft -= cells;
+      converted.add(table.convertAhead(rows));
     }
   }
 

@@ -6,7 +6,6 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Reason;
 import dev.millrace.sql.database.Database;
 import dev.millrace.sql.database.Dialect;
-import dev.millrace.sql.database.RowWriter;
 import dev.millrace.sql.database.SkippedWrites;
 import dev.millrace.sql.state.ColumnNumbers;
 import dev.millrace.sql.state.PostponedChanges;
@@ -401,10 +400,9 @@ public final class Catalog {
     return table;
   }
 
-  /** Converts the rows for the collection's table, if that is open. Thread-safe. */
-  public RowWriter.Preparation convertAhead(Namespace namespace, Map<String, Row> rows) {
-    Table table = open.peek(namespace);
-    return table == null ? RowWriter.Preparation.NONE : table.convertAhead(rows);
+  /** Returns the collection's table for {@link Table#convertAhead}, if it is open. Thread-safe. */
+  public Optional<Table> peek(Namespace namespace) {
+    return Optional.ofNullable(open.peek(namespace));
   }
 
   /** Gives types to columns whose fields were always null so far, and returns the updated table. */

@@ -33,9 +33,6 @@ import org.jspecify.annotations.Nullable;
  * escaping. {@link SnapshotWriter} chooses how to write the rows of a snapshot.
  */
 public final class PostgresRows implements RowWriter {
-  /** Each NULL needs memory once it is converted, but does not count in the size of a batch. */
-  private static final int MOST_PREPARED_CELLS = 500_000;
-
   private final Connection connection;
   private final Dialect dialect;
   private final ChangeClock clock;
@@ -141,9 +138,6 @@ public final class PostgresRows implements RowWriter {
     // The conversion to a user's type can need the connection.
     if (Stream.concat(fields.orElse(List.of()).stream(), shape.waiting().stream())
         .anyMatch(it -> it.userType() != null)) {
-      return Preparation.NONE;
-    }
-    if ((long) rows.size() * fields.map(List::size).orElse(0) > MOST_PREPARED_CELLS) {
       return Preparation.NONE;
     }
     FieldValues counts = values.uncounted();
