@@ -119,7 +119,7 @@ public final class PostgresReadAhead implements ReadAhead {
       if (readers.count() > 0) {
         report("", "reading ahead ends, because " + end.reason);
       }
-      readers.shrinkTo(0);
+      readers.end();
     }
   }
 

@@ -71,6 +71,12 @@ public final class Readers implements AutoCloseable {
     return differs;
   }
 
+  /** Closes all readers. The next ones begin again with the first number. */
+  synchronized void end() {
+    wanted = FIRST;
+    shrinkTo(0);
+  }
+
   private int limit() {
     return configured.orElse(Math.min(wanted, sharedConnections.orElse(wanted) - usedBySnapshot));
   }
@@ -154,7 +160,7 @@ public final class Readers implements AutoCloseable {
     all.forEach(Reader::cancel);
   }
 
-  synchronized void shrinkTo(int count) {
+  private void shrinkTo(int count) {
     while (count() > Math.max(0, count)) {
       all.removeLast().close();
     }

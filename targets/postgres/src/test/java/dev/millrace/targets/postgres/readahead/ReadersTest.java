@@ -101,6 +101,17 @@ class ReadersTest {
   }
 
   @Test
+  void readersThatHaveGrownAndEndedWaitForASnapshotAgain() {
+    Readers readers = pipeline(OptionalInt.empty(), OptionalInt.empty());
+    readers.want(Readers.MOST_BY_DEFAULT);
+
+    readers.end();
+    readers.leaveToSnapshot(Readers.FIRST);
+
+    assertThat(readers.waitForSnapshot()).isTrue();
+  }
+
+  @Test
   void aSettingIsALimit() {
     Readers own = pipeline(OptionalInt.of(2), OptionalInt.empty());
     Readers shared = pipeline(OptionalInt.empty(), OptionalInt.of(5));
