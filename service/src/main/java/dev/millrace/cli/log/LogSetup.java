@@ -28,6 +28,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
   @Override
   public ExecutionStatus configure(LoggerContext context) {
     context.addTurboFilter(new OutOfMemoryFilter());
+    context.addTurboFilter(new SqliteCleanupFilter());
     if (System.getProperty("logback.configurationFile") != null) {
       return ExecutionStatus.INVOKE_NEXT_IF_ANY;
     }
