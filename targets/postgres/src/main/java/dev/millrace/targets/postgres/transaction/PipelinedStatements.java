@@ -242,9 +242,8 @@ public final class PipelinedStatements implements StatementQueue {
   @Override
   public void addLookup(String sql, RowReader reader, @Nullable Object... parameters)
       throws SQLException {
-    if (!isHolding) {
-      immediate.addQuery(sql, reader, parameters);
-    } else if (!queued.isEmpty()
+    // Joining a lookup adds no statement, so it would never end a long silence.
+    if (!queued.isEmpty()
         && !isSilentTooLong()
         && queued.getLast().reader() instanceof SharedRows shared
         && queued.getLast().sql().equals(sql)
