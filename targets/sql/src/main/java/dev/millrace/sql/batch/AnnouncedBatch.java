@@ -27,7 +27,10 @@ public final class AnnouncedBatch extends ForwardingBatch {
    */
   private static final long MOST_CONVERTED_BYTES = 12L << 20;
 
-  /** Each NULL needs memory once it is converted, but does not count in the size of a batch. */
+  /**
+   * Limits rows times columns. A converted row has a slot for each column, even for a missing
+   * field, so wide tables need more memory than the batch's bytes show.
+   */
   private static final long MOST_CONVERTED_CELLS = 500_000;
 
   private final ReadAhead readAhead;

@@ -71,7 +71,7 @@ public final class Readers implements AutoCloseable {
     return differs;
   }
 
-  /** Closes all readers. The next ones begin again with the first number. */
+  /** Closes all readers, and forgets how far their number has grown. */
   synchronized void end() {
     wanted = FIRST;
     shrinkTo(0);
