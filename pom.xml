@@ -56,11 +56,11 @@
     <mongodb.version>5.17.0</mongodb.version>
     <slf4j.version>2.0.20</slf4j.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <aws.version>2.59.7</aws.version>
+    <aws.version>2.61.10</aws.version>
     <kafka.version>4.4.0</kafka.version>
     <jetty.version>12.1.16</jetty.version>
     <httpcore.version>5.5.1</httpcore.version>
-    <mvstore.version>2.5.252</mvstore.version>
+    <mvstore.version>2.6.260</mvstore.version>
     <!-- -Dservers=skip leaves out the tests that need a real server. -->
     <servers>require</servers>
     <!-- -Drepetitions=run includes the tests with @Repetition. -->
@@ -254,6 +254,12 @@
         <groupId>org.apache.ratis</groupId>
         <artifactId>ratis-metrics-default</artifactId>
         <version>3.3.0</version>
+      </dependency>
+      <!-- Ratis' copies of Netty and gRPC. Ratis itself names 1.1.0, whose Netty lacks security fixes for HTTP/2. -->
+      <dependency>
+        <groupId>org.apache.ratis</groupId>
+        <artifactId>ratis-thirdparty-misc</artifactId>
+        <version>1.1.2</version>
       </dependency>
       <dependency>
         <groupId>io.javalin</groupId>
