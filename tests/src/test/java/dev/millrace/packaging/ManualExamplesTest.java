@@ -12,7 +12,11 @@ import dev.millrace.testing.Patience;
 import dev.millrace.testing.Program;
 import dev.millrace.testing.SystemTest;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -24,8 +28,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The examples of the README, the tutorial and the page about files run as printed, and have the
- * output that the pages show.
+ * The examples of the README, the tutorial and the pages about files and queries run as printed,
+ * and have the output that the pages show.
  */
 @NeedsServers
 @SystemTest
@@ -93,6 +97,29 @@ class ManualExamplesTest {
         run("until millrace status millrace.yaml | grep ' well, '; do :; done");
       } else {
         start(script, "Ctrl-C");
+      }
+    }
+  }
+
+  @Test
+  void theQueriesHaveTheirAnswersOnTheDemosShop() throws IOException, SQLException {
+    String page = "docs/getting-started/queries.md";
+    for (ShellExample example : ShellExample.in(page)) {
+      String script = exports + example.commands();
+      example.assertShownIn(example.runsUntilStopped() ? start(script, "Ctrl-C") : run(script));
+    }
+    URI postgresUrl = URI.create(run(exports + "echo \"$POSTGRES_URL\"").strip());
+    try (Connection postgres =
+            DriverManager.getConnection(
+                "jdbc:postgresql://%s:%d/".formatted(postgresUrl.getHost(), postgresUrl.getPort()),
+                postgresUrl.getUserInfo(),
+                "");
+        Connection sqlite =
+            DriverManager.getConnection("jdbc:sqlite:" + folder.resolve("shop.db"))) {
+      List<SqlExample> examples = SqlExample.in(page);
+      assertThat(examples).isNotEmpty();
+      for (SqlExample example : examples) {
+        example.assertAnswers(postgres, sqlite);
       }
     }
   }
