@@ -43,7 +43,8 @@ public interface DeclaredTypes extends AutoCloseable {
   /**
    * Finds the types of a field's values in all documents, apart from null. The search can read the
    * whole collection, so it runs in the background. The result is empty if the source cannot tell,
-   * and never an exception.
+   * and never an exception. While a field still has all of several types that an earlier call has
+   * found, the result can lack a further one.
    *
    * @param array for a field of a child table, the array's path; otherwise empty
    * @param field its path in the document, or in each element of the array

@@ -33,6 +33,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -84,6 +85,11 @@ public final class SchemaTypes implements DeclaredTypes {
    * for yet.
    */
   private final Map<Namespace, Map<String, ColumnType>> listed = new HashMap<>();
+
+  /** The last result of each {@link TypeSearch}. The threads of the searches write it. */
+  private final Map<SearchedField, Map<ColumnType, BsonValue>> searched = new ConcurrentHashMap<>();
+
+  private record SearchedField(Namespace collection, String array, String field) {}
 
   private long periodStart;
   private @Nullable MongoClient client;
@@ -183,9 +189,15 @@ public final class SchemaTypes implements DeclaredTypes {
     try {
       TypeSearch search =
           new TypeSearch(client(), namespace, source.subset().of(namespace).filter());
+      SearchedField key = new SearchedField(namespace, array, field);
       types =
           CompletableFuture.supplyAsync(
-              () -> Optional.of(search.of(array, field)),
+              () -> {
+                Map<ColumnType, BsonValue> examples =
+                    search.of(array, field, searched.getOrDefault(key, Map.of()));
+                searched.put(key, examples);
+                return Optional.of(Set.copyOf(examples.keySet()));
+              },
               task ->
                   Thread.ofPlatform()
                       .daemon()

@@ -140,6 +140,40 @@ class TypeSearchTest {
     assertThat(typesOf("v")).containsExactlyInAnyOrder(ColumnType.UUID, ColumnType.BINARY);
   }
 
+  @ParameterizedTest
+  @CsvSource({"'', v", "items, v", "items, value"})
+  void readsTheCollectionAgainOnlyIfAMixedFieldMayHaveLostAType(String array, String field) {
+    String document = "{_id: %s, v: %2$s, items: [{_id: 'item', v: %2$s}, %2$s]}";
+    insert(
+        document.formatted(1, "1"),
+        document.formatted(2, "'x'"),
+        document.formatted(3, "'y'"),
+        document.formatted(4, "2"));
+    Namespace orders = new Namespace(shop.getName(), "orders");
+    try (SchemaTypes types = open()) {
+      var _ = types.typesOf(orders, array, field).join();
+      shop.runCommand(BsonDocument.parse("{profile: 2}"));
+
+      assertThat(types.typesOf(orders, array, field).join())
+          .contains(Set.of(ColumnType.NUMBER, ColumnType.TEXT));
+      shop.runCommand(BsonDocument.parse("{profile: 0}"));
+      assertThat(shop.getCollection("system.profile").distinct("planSummary", String.class))
+          .isNotEmpty()
+          .doesNotContain("COLLSCAN");
+
+      shop.getCollection("orders").deleteOne(BsonDocument.parse("{_id: 3}"));
+      assertThat(types.typesOf(orders, array, field).join())
+          .contains(Set.of(ColumnType.NUMBER, ColumnType.TEXT));
+
+      shop.getCollection("orders").deleteOne(BsonDocument.parse("{_id: 2}"));
+      assertThat(types.typesOf(orders, array, field).join()).contains(Set.of(ColumnType.NUMBER));
+
+      insert(document.formatted(0, "true"));
+      assertThat(types.typesOf(orders, array, field).join())
+          .contains(Set.of(ColumnType.NUMBER, ColumnType.BOOLEAN));
+    }
+  }
+
   @Test
   void ignoresDocumentsThatTheFilterExcludes() {
     insert("{live: true, v: 1}", "{live: false, v: 'x'}");

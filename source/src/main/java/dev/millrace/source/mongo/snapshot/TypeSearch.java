@@ -7,10 +7,11 @@ import dev.millrace.table.ColumnType;
 import dev.millrace.table.FieldRules;
 import dev.millrace.table.Item;
 import java.util.ArrayList;
-import java.util.EnumSet;
+import java.util.EnumMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonNull;
 import org.bson.BsonString;
@@ -24,7 +25,10 @@ import org.bson.BsonValue;
 public record TypeSearch(MongoClient client, Namespace collection, BsonDocument filter) {
   private static final long LIMIT_MINUTES = 30;
 
-  /** Binary data sorts by length, subtype and bytes, so only UUIDs lie between two UUIDs. */
+  /**
+   * Binary data sorts by length, subtype and bytes, so only UUIDs lie between two UUIDs. The
+   * example is the last document, because a migration or an expiry usually reaches that one last.
+   */
   private static final BsonDocument GROUP =
       BsonDocument.parse(
           """
@@ -32,39 +36,59 @@ public record TypeSearch(MongoClient client, Namespace collection, BsonDocument 
             {$and: [{$gte: ['$v', {$uuid: '00000000-0000-0000-0000-000000000000'}]},
                     {$lte: ['$v', {$uuid: 'ffffffff-ffff-ffff-ffff-ffffffffffff'}]}]},
             'uuid',
-            {$type: '$v'}]}}}
+            {$type: '$v'}]},
+            example: {$last: '$_id'}}}
           """);
 
   /**
-   * See {@link dev.millrace.table.DeclaredTypes#typesOf}.
+   * See {@link dev.millrace.table.DeclaredTypes#typesOf}. Returns each type with the id of a
+   * document that has it.
    *
+   * @param earlier the last result for this field. If it has several types, and its documents still
+   *     have these, it is returned again, and no other document is read
    * @throws MongoException if the server refuses the query, or exceeds its time limit
    */
-  public Set<ColumnType> of(String array, String field) {
-    List<BsonDocument> stages = new ArrayList<>(List.of(new BsonDocument("$match", filter)));
-    if (!array.isEmpty()) {
-      stages.add(selecting(array));
+  public Map<ColumnType, BsonValue> of(
+      String array, String field, Map<ColumnType, BsonValue> earlier) {
+    if (earlier.size() > 1) {
+      BsonDocument ids = new BsonDocument("$in", new BsonArray(List.copyOf(earlier.values())));
+      if (among(new BsonDocument("_id", ids), array, field).keySet().equals(earlier.keySet())) {
+        return earlier;
+      }
+    }
+    return among(new BsonDocument(), array, field);
+  }
+
+  private Map<ColumnType, BsonValue> among(BsonDocument documents, String array, String field) {
+    List<BsonDocument> stages = new ArrayList<>();
+    stages.add(new BsonDocument("$match", documents));
+    stages.add(new BsonDocument("$match", filter));
+    if (array.isEmpty()) {
+      stages.add(selecting("$$ROOT", field));
+    } else {
+      stages.add(selecting("$$ROOT", array));
       stages.add(BsonDocument.parse("{$unwind: '$v'}"));
       stages.add(
           BsonDocument.parse(
-              "{$replaceWith: {$cond: [{$eq: [{$type: '$v'}, 'object']}, '$v', {%s: '$v'}]}}"
+              "{$replaceWith: {_id: '$_id', v: {$cond: [{$eq: [{$type: '$v'}, 'object']}, '$v', {%s: '$v'}]}}}"
                   .formatted(Item.VALUE)));
+      stages.add(selecting("$v", field));
     }
-    stages.add(selecting(field));
     stages.add(GROUP);
-    Set<ColumnType> types = EnumSet.noneOf(ColumnType.class);
+    Map<ColumnType, BsonValue> examples = new EnumMap<>(ColumnType.class);
     client
         .getDatabase(collection.database())
         .withTimeout(LIMIT_MINUTES, TimeUnit.MINUTES)
         .getCollection(collection.collection(), BsonDocument.class)
         .aggregate(stages)
-        .forEach(group -> types.addAll(typesIn(group)));
-    return types;
+        .forEach(group ->
+            typesIn(group).forEach(it -> examples.put(it, group.get("example", BsonNull.VALUE))));
+    return examples;
   }
 
   /** Unlike a dotted path, $getField accepts any name, and does not look into arrays. */
-  private static BsonDocument selecting(String path) {
-    BsonValue value = new BsonString("$$ROOT");
+  private static BsonDocument selecting(String from, String path) {
+    BsonValue value = new BsonString(from);
     for (String name : FieldRules.steps(path)) {
       BsonDocument inside = BsonDocument.parse("{$cond: [{$eq: [{$type: '$$o'}, 'object']}]}");
       inside.getArray("$cond").addAll(List.of(fieldOfObject(name), BsonNull.VALUE));
@@ -72,7 +96,8 @@ public record TypeSearch(MongoClient client, Namespace collection, BsonDocument 
           new BsonDocument(
               "$let", new BsonDocument("vars", new BsonDocument("o", value)).append("in", inside));
     }
-    return new BsonDocument("$replaceWith", new BsonDocument("v", value));
+    return new BsonDocument(
+        "$replaceWith", new BsonDocument("_id", new BsonString("$_id")).append("v", value));
   }
 
   private static BsonDocument fieldOfObject(String name) {
