@@ -126,6 +126,18 @@ public abstract class RetypeCases extends RetypeFixture {
   }
 
   @Test
+  void asksMongoDbNothingIfTheRowsRuleOutEveryOtherType() {
+    start("{}");
+    writeValues("1.5", "2.5");
+
+    writeValues("'1.50'", "'n/a'");
+    settle();
+
+    assertThat(type()).isEqualTo("number");
+    assertThat(searches).hasValue(0);
+  }
+
+  @Test
   void keepsPricesNumbersAfterAnImportAsTextWithAStray() {
     start("{}");
     writeAll(ColumnType.NUMBER, 0, 30);

@@ -32,6 +32,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -49,6 +50,9 @@ public abstract class RetypeFixture extends ColumnFixture {
 
   /** Runs inside each transaction of a check or a retype. */
   protected volatile Runnable inEachStep = () -> {};
+
+  /** How often the sink has asked for a field's types, which can read the whole collection. */
+  protected final AtomicInteger searches = new AtomicInteger();
 
   protected TableOptions options;
 
@@ -73,6 +77,7 @@ public abstract class RetypeFixture extends ColumnFixture {
         @Override
         public CompletableFuture<Optional<Set<ColumnType>>> typesOf(
             Namespace namespace, String array, String field) {
+          searches.incrementAndGet();
           return CompletableFuture.completedFuture(Optional.of(typesInSource(array, field)));
         }
       };

@@ -104,6 +104,10 @@ final class ColumnCheck {
       result = new Result(new TypeEvidence.Agrees(), null, Optional.empty());
       return Progress.RESTS;
     }
+    if (walk.isAtEnd() && evidence.needsNoConfirmation()) {
+      result = new Result(new TypeEvidence.Stays(), refutingId, Optional.empty());
+      return Progress.RESTS;
+    }
     if (inSource == null) {
       String array = stored.owner().related().map(RelatedTables.Related::path).orElse("");
       inSource = stored.source().typesOf(stored.collection(), array, stored.column().field());

@@ -112,6 +112,11 @@ final class TypeEvidence {
     return possible.isEmpty() && better.isEmpty();
   }
 
+  /** Whether all rows together show that the column stays, whatever types MongoDB has. */
+  boolean needsNoConfirmation() {
+    return hasOtherValues && better.isEmpty() && possible.stream().noneMatch(this::follows);
+  }
+
   /** Whether the values so far can all have one other type. */
   boolean mayFollow() {
     return !possible.isEmpty();
