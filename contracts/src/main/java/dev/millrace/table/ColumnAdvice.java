@@ -33,9 +33,8 @@ public final class ColumnAdvice {
     return switch (field.cause()) {
       case OTHER_TYPE ->
           Phrase.of(
-              "If the field has a new type, run `{} {name}`. It changes the column only if all documents agree on the type. For mixed types, try =text or =json after the field's name",
-              RETYPE,
-              argument(namespace, field.path()));
+              "If the field has a new type, run {}. It changes the column only if all documents agree on the type. For mixed types, try =text or =json after the field's name",
+              retype(namespace, field.path(), ""));
       case UNKNOWN_TYPE -> Phrase.of("`millrace verify` shows whether another type would help");
       case NOT_CONVERTIBLE ->
           Phrase.of(
@@ -46,9 +45,8 @@ public final class ColumnAdvice {
               "The type is right, but the database cannot store some values in the column, such as NaN, very distant dates, text with a NUL character, or those of too wide a row. Read them from the row's whole document");
       case ROUNDED ->
           Phrase.of(
-              "The column stores doubles, which keep about 15 digits. The row's document has the exact numbers. To accept that, give the field the type number in `types`. To store all digits as text, run `{} {name}=text`",
-              RETYPE,
-              argument(namespace, field.path()));
+              "The column stores doubles, which keep about 15 digits. The row's document has the exact numbers. To accept that, give the field the type number in `types`. To store all digits as text, run {}",
+              retype(namespace, field.path(), "=text"));
       case MAPPING ->
           Phrase.of(
               "{}. If the field has a new type, run `millrace rebuild {collection}`",
@@ -56,7 +54,7 @@ public final class ColumnAdvice {
               collection);
       case KEPT_MAPPING ->
           Phrase.of(
-              "{}. Correct them, or define the field in a file and run `millrace rebuild {collection} --mapping FILE`",
+              "{}. Correct them, or define the field in a new file mapping.json and run `millrace rebuild {collection} --mapping mapping.json`",
               SEARCH,
               collection);
       case UNMAPPED ->
@@ -71,9 +69,20 @@ public final class ColumnAdvice {
     return RETYPE + " " + Shell.name(argument);
   }
 
-  private static String argument(Namespace namespace, String field) {
+  /**
+   * Returns that command for a field, in backticks. It does not show a name that looks like data.
+   *
+   * @param type empty, or an equals sign and a type
+   */
+  public static Phrase retype(Namespace namespace, String field, String type) {
     String shown = MissingValues.shown(field);
-    String name = FieldRules.steps(shown).contains(MissingValues.UNNAMED) ? "FIELD" : shown;
-    return Shell.name(namespace + "." + name);
+    return Phrase.of(
+        "`{} {name}{}`{}",
+        RETYPE,
+        Shell.name(namespace + "." + shown),
+        type,
+        FieldRules.steps(shown).contains(MissingValues.UNNAMED)
+            ? " (replace * with the field's name)"
+            : "");
   }
 }

@@ -19,7 +19,7 @@ class MissingValuesTest {
 
     assertThat(missing.of(ORDERS)).isEqualTo(Map.of(MissingField.of("visits.*.n"), 3L));
     assertThat(ColumnAdvice.phrase(ORDERS, "visits.ann@example\\.org").toString())
-        .contains("orders.FIELD`");
+        .contains("'shop.orders.visits.*'` (replace * with the field's name)");
   }
 
   @Test

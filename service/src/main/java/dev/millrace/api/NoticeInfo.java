@@ -3,7 +3,8 @@ package dev.millrace.api;
 import java.util.List;
 
 /**
- * An element of a pipeline's {@code notices}: one advice, and a table of what it concerns.
+ * An element of a pipeline's {@code notices}: the first of alike messages, and a table of the
+ * values in which they differ.
  *
  * @param list the pipeline's list from which it comes
  */

@@ -47,6 +47,11 @@ public record SnapshotInfo(
       return status.equals(BLOCKED);
     }
 
+    /** The API also calls a table suspended that accepts writes, and only needs a new snapshot. */
+    public boolean rejectsWrites() {
+      return suspended && !Reason.decode(reason).is(Reason.Kind.SNAPSHOT_DUE);
+    }
+
     /** What blocks the snapshot, if {@link #hasBlockedSnapshot}. */
     public Status blockedStatus() {
       return Status.blockedBy(Reason.decode(reason));

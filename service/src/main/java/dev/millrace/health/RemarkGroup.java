@@ -5,7 +5,6 @@ import dev.millrace.internal.log.Remark;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,11 +12,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * {@linkplain Phrase Alike} remarks as one text above a table. The table's headings stand in the
- * text for the values that differ, so nothing is lost:
+ * {@linkplain Phrase Alike} remarks as the first one's text above a table. The table has the values
+ * in which the remarks differ, so nothing is lost:
  *
  * <pre>
- * field FIELD lacks COUNT values. Run `millrace tables upgrade --retype shop.users.FIELD`
+ * field age lacks 12 values. Run `millrace tables upgrade --retype shop.users.age`
  *   FIELD  COUNT
  *   age    12
  *   phone  3
@@ -26,7 +25,7 @@ import java.util.stream.IntStream;
  *
  * @param shortText the text without the advice, if the group directly above gives it
  * @param headings empty for a single remark
- * @param rows one for each remark; empty for a single remark
+ * @param rows one for each remark, including the first; empty for a single remark
  */
 public record RemarkGroup(
     String text, String shortText, List<String> headings, List<List<String>> rows) {
@@ -47,59 +46,51 @@ public record RemarkGroup(
         Remark shown = wording.equals(above.whole().wording()) ? remark.after(above) : remark;
         groups.add(new RemarkGroup(remark.toString(), shown.toString(), List.of(), List.of()));
       } else if (remark.equals(alike.getFirst())) {
-        groups.add(merge(alike.stream().map(it -> it.whole().parts()).toList()));
+        groups.add(merge(alike));
       }
       above = remark;
     }
     return groups;
   }
 
-  private static RemarkGroup merge(List<List<Phrase.Part>> alike) {
-    Map<List<String>, String> headingsByColumn = new LinkedHashMap<>();
-    StringBuilder text = new StringBuilder();
-    for (int i = 0; i < alike.getFirst().size(); i++) {
+  private static RemarkGroup merge(List<Remark> alike) {
+    List<List<Phrase.Part>> parts = alike.stream().map(it -> it.whole().parts()).toList();
+    List<String> headings = new ArrayList<>();
+    List<List<String>> columns = new ArrayList<>();
+    for (int i = 0; i < parts.getFirst().size(); i++) {
       int place = i;
-      Phrase.Part part = alike.getFirst().get(place);
-      List<String> column = alike.stream().map(it -> it.get(place).text()).toList();
-      Optional<String> known = fromHeadings(column, headingsByColumn);
-      if (known.isEmpty() && part.isValue()) {
-        headingsByColumn.put(column, unused(part.general(), headingsByColumn.values()));
+      Phrase.Part part = parts.getFirst().get(place);
+      List<String> column = parts.stream().map(it -> it.get(place).text()).toList();
+      if (part.isValue() && !followFrom(columns, column)) {
+        headings.add(unused(part.general(), headings));
+        columns.add(column);
       }
-      text.append(known.orElseGet(() -> headingsByColumn.getOrDefault(column, part.general())));
     }
+    String text = alike.getFirst().toString();
     return new RemarkGroup(
-        text.toString(),
-        text.toString(),
-        List.copyOf(headingsByColumn.values()),
+        text,
+        text,
+        List.copyOf(headings),
         IntStream.range(0, alike.size())
-            .mapToObj(row -> headingsByColumn.keySet().stream().map(it -> it.get(row)).toList())
+            .mapToObj(row -> columns.stream().map(it -> it.get(row)).toList())
             .toList());
   }
 
   /**
-   * Tries to describe the values of all rows with the table's existing headings, so that they need
-   * no column of their own. With a column TABLE of {@code a} and {@code b}, the values {@code
-   * shop.a.zip} and {@code shop.b.zip} become {@code shop.TABLE.zip}.
+   * Whether a reader can derive the values from the table's columns, so that they need no column of
+   * their own. The values {@code shop.a.zip} and {@code shop.b.zip} follow from a column with
+   * {@code a} and {@code b}.
    */
-  private static Optional<String> fromHeadings(
-      List<String> values, Map<List<String>, String> headingsByColumn) {
+  private static boolean followFrom(List<List<String>> columns, List<String> values) {
     String first = values.getFirst();
-    if (values.stream().allMatch(first::equals)) {
-      return Optional.of(first);
+    if (values.stream().allMatch(first::equals) || columns.contains(values)) {
+      return true;
     }
-    if (headingsByColumn.containsKey(values)) {
-      return Optional.of(headingsByColumn.get(values));
-    }
-    Map<List<String>, String> endings = new LinkedHashMap<>(headingsByColumn);
-    String lastStep = first.substring(first.lastIndexOf('.') + 1);
-    endings.put(Collections.nCopies(values.size(), lastStep), lastStep);
-    return endings.entrySet().stream()
-        .flatMap(ending ->
-            without(ending.getKey(), values)
-                .flatMap(starts -> fromHeadings(starts, headingsByColumn))
-                .map(start -> start + "." + ending.getValue())
-                .stream())
-        .findFirst();
+    List<List<String>> endings = new ArrayList<>(columns);
+    endings.add(Collections.nCopies(values.size(), first.substring(first.lastIndexOf('.') + 1)));
+    return endings.stream()
+        .flatMap(ending -> without(ending, values).stream())
+        .anyMatch(starts -> followFrom(columns, starts));
   }
 
   /**

@@ -7,8 +7,6 @@ import dev.millrace.model.Namespace;
 import dev.millrace.sink.parts.TypeNotice;
 import dev.millrace.table.ColumnAdvice;
 import dev.millrace.table.ColumnType;
-import dev.millrace.table.FieldRules;
-import dev.millrace.table.MissingValues;
 
 /** The advice of a verdict about one column. */
 record RetypeAdvice(PipelineHandle pipeline, Namespace collection) {
@@ -33,13 +31,10 @@ record RetypeAdvice(PipelineHandle pipeline, Namespace collection) {
   }
 
   private String steps(String field) {
-    String shown = MissingValues.shown(field);
-    boolean isHidden = FieldRules.steps(shown).contains(MissingValues.UNNAMED);
-    String command = ColumnAdvice.command(collection + "." + (isHidden ? "FIELD" : shown));
     boolean needsStop =
         !pipeline.config().target().traits().has(RETYPES_WHILE_RUNNING)
             && pipeline.requestedStop().isEmpty();
-    return (needsStop ? "run `millrace stop`, `%s` and `millrace start`" : "run `%s`")
-        .formatted(command);
+    return (needsStop ? "run `millrace stop`, %s and `millrace start`" : "run %s")
+        .formatted(ColumnAdvice.retype(collection, field, ""));
   }
 }

@@ -31,7 +31,7 @@ class RemarkGroupTest {
   }
 
   @Test
-  void givesTheAdviceOnceAboveTheValuesThatDiffer() {
+  void givesTheFirstRemarkWithItsRealNamesAboveTheValuesThatDiffer() {
     List<RemarkGroup> groups =
         RemarkGroup.of(
             List.of(
@@ -43,8 +43,7 @@ class RemarkGroupTest {
     assertThat(groups)
         .extracting(RemarkGroup::text)
         .containsExactly(
-            "COLLECTION: field FIELD lacks COUNT values. Run `x COLLECTION.FIELD`",
-            "something else");
+            "shop.a: field type lacks 1 value. Run `x shop.a.type`", "something else");
     assertThat(groups.getFirst().headings()).containsExactly("COLLECTION", "FIELD", "COUNT");
     assertThat(groups.getFirst().rows())
         .containsExactly(
@@ -54,10 +53,10 @@ class RemarkGroupTest {
   }
 
   @Test
-  void keepsCommonValuesInTheText() {
+  void commonValuesGetNoColumn() {
     assertThat(groups(it -> lacks(it, "zip", 1), "a", "b", "c"))
-        .extracting(RemarkGroup::text)
-        .containsExactly("COLLECTION: field zip lacks 1 value. Run `x COLLECTION.zip`");
+        .extracting(RemarkGroup::headings)
+        .containsExactly(List.of("COLLECTION"));
   }
 
   @Test
@@ -72,8 +71,8 @@ class RemarkGroupTest {
   @Test
   void numbersColumnsOfTheSameKind() {
     assertThat(groups(it -> Remark.of("{table} is {table}", it, it + "_old"), "a", "b", "c"))
-        .extracting(RemarkGroup::text)
-        .containsExactly("TABLE is TABLE2");
+        .extracting(RemarkGroup::headings)
+        .containsExactly(List.of("TABLE", "TABLE2"));
   }
 
   @Test
@@ -114,9 +113,9 @@ class RemarkGroupTest {
     RemarkGroup ofFields = groups(it -> mismatch("x", it), "a", "b.c", "x").getFirst();
 
     assertThat(ofTables.headings()).containsExactly("TABLE");
-    assertThat(ofTables.text()).contains("--retype shop.TABLE.a.pin`");
+    assertThat(ofTables.text()).contains("--retype shop.x.a.pin`");
     assertThat(ofFields.headings()).containsExactly("FIELD");
-    assertThat(ofFields.text()).contains("--retype shop.x.FIELD`");
+    assertThat(ofFields.text()).contains("--retype shop.x.a`");
   }
 
   @Test
@@ -165,7 +164,7 @@ class RemarkGroupTest {
             "a+b");
 
     assertThat(groups)
-        .extracting(RemarkGroup::text)
-        .containsExactly("COLLECTION: permission denied for table \"NAME\"");
+        .extracting(RemarkGroup::headings)
+        .containsExactly(List.of("COLLECTION", "NAME"));
   }
 }

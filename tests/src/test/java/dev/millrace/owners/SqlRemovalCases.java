@@ -118,7 +118,7 @@ abstract class SqlRemovalCases extends OwnedRemovalCases {
       execute(each);
     }
 
-    assertThat(report).contains("table a\\u0009").doesNotContain("a?");
+    assertThat(report).contains(hasEscapes() ? "a\\0009" : "table a\\u0009").doesNotContain("a?");
     assertThat(query(listing()).stream().filter(it -> it.startsWith("a")))
         .contains("a?")
         .hasSize(hasEscapes() ? 1 : 1 + odd.size());

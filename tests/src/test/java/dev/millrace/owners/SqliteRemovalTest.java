@@ -71,7 +71,10 @@ class SqliteRemovalTest extends SqlRemovalCases {
 
     Neighbour shop = stoppedShop("");
     byte[] before = Files.readAllBytes(file());
-    assertThat(remove(shop, "--dry-run")).contains("millrace_commits", "DROP TABLE");
+    assertThat(remove(shop, "--dry-run"))
+        .contains("the commit point (1 record)", "DROP TABLE")
+        .containsOnlyOnce("orders")
+        .doesNotContain("millrace_");
     assertThat(file()).hasBinaryContent(before);
   }
 

@@ -263,7 +263,7 @@ public final class Heartbeats {
                 .formatted(heartbeat.destination())
             : "a transform routed a heartbeat to the topic `%s`.".formatted(written.topic());
     return Optional.of(
-        "MR-CONFIG: %s Each transform must let heartbeats pass. %s"
+        "MR-CONFIG: %s Each transform must let heartbeats pass. %s Replace NAME with the name of each transform."
             .formatted(what, exemptionAdvice("NAME", record.topic())));
   }
 }

@@ -27,8 +27,13 @@ public interface TargetRecords extends AutoCloseable {
    * @param key empty if no claim covers it
    * @param label its kind and name, such as {@code table users}
    * @param dropCommands what deletes it; empty if that is unknown
+   * @param caution a sentence that the user must read before deleting it; usually empty
    */
-  record Table(String key, String label, List<String> dropCommands) {}
+  record Table(String key, String label, List<String> dropCommands, String caution) {
+    public Table(String key, String label, List<String> dropCommands) {
+      this(key, label, dropCommands, "");
+    }
+  }
 
   /**
    * What to delete besides the commit point and the freshness, which are always deleted.
@@ -77,10 +82,10 @@ public interface TargetRecords extends AutoCloseable {
   }
 
   /**
-   * Counts what {@link #delete} would delete, by the place's name. It leaves out the checkpoint,
-   * the audit's progress and the dead letters, which the {@code Removal} counts.
+   * Counts what {@link #delete} would delete. It leaves out the checkpoint, the audit's progress
+   * and the dead letters, which the {@code Removal} counts.
    */
-  default Map<String, Long> count(Deletion deletion) {
+  default Map<RecordKind, Long> count(Deletion deletion) {
     return Map.of();
   }
 

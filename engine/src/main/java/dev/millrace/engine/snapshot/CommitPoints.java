@@ -8,6 +8,7 @@ import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Reason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -245,6 +246,7 @@ final class CommitPoints {
         progress.pending().stream()
             .map(each -> each.namespace)
             .filter(name -> !context.suspended().reason(name).isEmpty())
+            .filter(name -> !context.suspended().reason(name).is(Reason.Kind.SNAPSHOT_DUE))
             .map(Namespace::toString)
             .toList();
     if (!suspended.isEmpty()) {

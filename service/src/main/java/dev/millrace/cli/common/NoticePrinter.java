@@ -81,8 +81,13 @@ public final class NoticePrinter {
       out.println(wrapped(line, indent));
     }
     if (!group.rows().isEmpty()) {
+      String margin = width == NO_LIMIT && !label.isEmpty() ? label : indent;
+      String caption =
+          "This is the first of %s similar messages. They differ in these values:"
+              .formatted(Wording.number(group.rows().size()));
+      out.println(wrapped(margin + caption, indent));
       Table.print(
-          (width == NO_LIMIT && !label.isEmpty() ? label : indent) + "  ",
+          margin + "  ",
           Stream.concat(Stream.of(group.headings()), group.rows().stream().limit(maxRows)).toList(),
           out);
     }

@@ -50,7 +50,7 @@ final class SettingHint {
   /** Explains the first setting, or the section for single collections if that contains it. */
   private static String howToGive(List<String> settings) {
     if (settings.contains("sink.collections")) {
-      return "Without a file, add --set 'collections.NAME={KEY: VALUE}' in every run.";
+      return "Without a file, give a collection's settings in every run, as in --set 'collections.orders={child_tables: [items]}'.";
     }
     if (settings.contains("source.private.as_written")) {
       return "Without a file, correct the option and run the command again; if you replace a field, name the old one in --reveal. To deliver the values readable, use --as-written.";

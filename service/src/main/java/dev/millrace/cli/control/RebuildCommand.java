@@ -167,7 +167,9 @@ public final class RebuildCommand implements Callable<Integer> {
 
   private Namespace collectionIn(Optional<String> database) {
     if (database.isEmpty() && !CollectionNames.isValid(name, true)) {
-      throw CommandFailure.usage("the pipeline replicates all databases: write DATABASE." + name);
+      throw CommandFailure.usage(
+          "the pipeline replicates all databases, so put the database before the name, as in shop."
+              + name);
     }
     return database
         .filter(it -> !name.startsWith(it + "."))

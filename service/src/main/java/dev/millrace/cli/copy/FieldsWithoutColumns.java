@@ -93,8 +93,8 @@ final class FieldsWithoutColumns {
             "anyone who can read the target can read the other fields of {collection} in the column `document`, because `include` chooses only columns",
             pattern)
         .advice(
-            "To keep a field out of the target, add --omit {}, or name it in --mask or --hash",
-            Shell.word(pattern + ":FIELD"))
+            "To keep a field out of the target, name it in --omit, --mask or --hash, as in --omit {}",
+            Shell.word(pattern + ":password"))
         .risk(Warning.Risk.EXPOSES)
         .finding();
   }

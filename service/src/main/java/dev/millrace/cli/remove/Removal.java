@@ -16,6 +16,7 @@ import dev.millrace.model.Term;
 import dev.millrace.owner.EarlierPipeline;
 import dev.millrace.owner.Holdings;
 import dev.millrace.owner.Writer;
+import dev.millrace.removal.internal.RecordKind;
 import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.removal.internal.TargetRecords.Deletion;
 import dev.millrace.removal.internal.TargetRecords.Table;
@@ -179,7 +180,8 @@ public final class Removal {
       deletable.add("the commit point: consumers receive a last commit event that withdraws it");
     }
     countInTarget()
-        .forEach((place, count) -> deletable.add(counted(count, "record") + " in " + place));
+        .forEach((kind, count) ->
+            deletable.add("%s (%s)".formatted(kind.words(), counted(count, "record"))));
     holdings.ifPresent(it -> describeOwnership(it, deletable, staying));
     staying.addAll(target.notes());
     return new Inventory(
@@ -224,8 +226,8 @@ public final class Removal {
         new CommitPoint(last.copy().committed(), false, "the pipeline was removed", List.of()));
   }
 
-  private Map<String, Long> countInTarget() {
-    Map<String, Long> counts = new TreeMap<>(target.count(deletion));
+  private Map<RecordKind, Long> countInTarget() {
+    Map<RecordKind, Long> counts = new TreeMap<>(target.count(deletion));
     counts.values().removeIf(it -> it == 0);
     return counts;
   }

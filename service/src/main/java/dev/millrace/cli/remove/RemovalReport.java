@@ -48,9 +48,13 @@ record RemovalReport(Console console, RemovedPipeline removed, String target, bo
   }
 
   void printRest(Inventory rest) {
+    // A table that has a command appears only there.
     listExactly(
         "This data stays in %s:".formatted(target),
-        rest.tables().stream().map(RemovalReport::label).toList());
+        rest.tables().stream()
+            .filter(it -> it.dropCommands().isEmpty())
+            .map(RemovalReport::label)
+            .toList());
     List<String> staying = new ArrayList<>(rest.staying());
     if (!removed.hasTarget()) {
       staying.add(
@@ -62,15 +66,20 @@ record RemovalReport(Console console, RemovedPipeline removed, String target, bo
       line(
           "Another pipeline that includes these collections takes their tables over within seconds. Before you drop a table, check that this command still lists it.");
     }
+    rest.tables().stream()
+        .map(TargetRecords.Table::caution)
+        .filter(it -> !it.isEmpty())
+        .distinct()
+        .forEach(this::line);
     listExactly(
-        "To DELETE the data too, run the following in %s. Then run this command again, which deletes the rest:"
+        "To DELETE the replicated data too, which stays otherwise, run the following in %s. Then run this command again, which deletes the rest:"
             .formatted(target),
         rest.tables().stream()
             .filter(this::hasPrintableCommands)
             .flatMap(it -> it.dropCommands().stream())
             .toList());
     listExactly(
-        "Millrace cannot print a command for the following, because of a character in the name. To DELETE them, use a tool that lists them:",
+        "Millrace cannot print a command for the following data, which stays, because of a character in the name. To DELETE it, use a tool that lists it:",
         rest.tables().stream()
             .filter(it -> !hasPrintableCommands(it))
             .map(RemovalReport::label)

@@ -56,7 +56,7 @@ final class SnapshotTable {
 
   private Row row(SnapshotInfo.Collection one) {
     String state = state(one);
-    String ranges = one.suspended() ? "" : Wording.ranges(one.rangesComplete(), one.ranges());
+    String ranges = one.rejectsWrites() ? "" : Wording.ranges(one.rangesComplete(), one.ranges());
     return new Row(
         shown(List.of(one.name(), state, rows(one), ranges, age(one), one.reason())),
         state.replace(", ", " and "),
@@ -64,8 +64,8 @@ final class SnapshotTable {
   }
 
   private String state(SnapshotInfo.Collection one) {
-    String state = one.suspended() ? "suspended" : one.status().replace('_', ' ');
-    if (!one.suspended() && one.hasBlockedSnapshot()) {
+    String state = one.rejectsWrites() ? "suspended" : one.status().replace('_', ' ');
+    if (!one.rejectsWrites() && one.hasBlockedSnapshot()) {
       state =
           switch (one.blockedStatus()) {
             case FILTER_HELD -> "held";
@@ -91,7 +91,7 @@ final class SnapshotTable {
   }
 
   private static Attention attention(SnapshotInfo.Collection one) {
-    if (one.suspended() || one.hasBlockedSnapshot()) {
+    if (one.rejectsWrites() || one.hasBlockedSnapshot()) {
       return Attention.PROBLEM;
     }
     if (one.hasPendingSnapshot()) {
@@ -104,7 +104,7 @@ final class SnapshotTable {
   }
 
   private String rows(SnapshotInfo.Collection one) {
-    if (one.suspended()) {
+    if (one.rejectsWrites()) {
       // Its table keeps its rows, and no snapshot is running.
       return "-";
     }

@@ -89,7 +89,7 @@ final class Retyping {
     }
     if (found.isEmpty()) {
       throw CommandFailure.usage(
-          "--retype %s: no document of the pipeline has a value in such a field. Write COLLECTION.FIELD as in MongoDB, or COLLECTION.FIELD=TYPE with %s"
+          "--retype %s: no document of the pipeline has a value in such a field. Write the collection and the field as in MongoDB, such as orders.total. To choose the type, add = and %s"
               .formatted(name, ColumnType.EXPECTED));
     }
     if (found.size() > 1) {

@@ -226,7 +226,7 @@ final class TablesUpgrade implements Callable<Integer> {
                     "the target of pipeline %s has no tables with columns for fields"
                             .formatted(pipeline.name())
                         + (pipeline.target().parts().rebuilds().isPresent()
-                            ? ". To change a mapping, run `millrace rebuild NAME`"
+                            ? ". To change a mapping, rebuild its index: see `millrace help rebuild`"
                             : "")));
     if (!joined.isEmpty() && !upgrade.join(joined)) {
       upgrade.close();

@@ -12,11 +12,14 @@ const STATUS = { none: "no snapshot", pending: "not complete", unreadable: "bloc
 /** Such a row has no figures, so its reason takes their place. */
 const isLeftOut = c => c.status === "not_copyable" && !c.changes && !c.dead_letters;
 
+/** The API also calls a table suspended that accepts writes, and only needs a new snapshot. */
+const rejectsWrites = c => c.suspended && !c.reason?.startsWith("a new snapshot is due: ");
+
 const snapshotText = (c, speed, isKnown) => {
   const reason = c.reason ? ": " + c.reason : "";
   if (c.status === "none" && !isKnown) return "unknown";
   if (c.followed_by.length) return "followed by pipeline " + c.followed_by.join(" and ");
-  if (c.suspended) return "the table rejects writes" + reason;
+  if (rejectsWrites(c)) return "the table rejects writes" + reason;
   // A collection that was created later needs no snapshot, so a count of 0 says nothing about its table.
   if (c.status === "done") return "complete" + (c.copied ? ", " + count(c.copied) + " copied" : "") + reason;
   if (c.status !== "pending") return STATUS[c.status] + reason;
@@ -30,11 +33,11 @@ const showSnapshot = (cell, c, table) => {
   const [text, bar] = cell.children, isPending = c.status === "pending";
   cell.title = c.status === "done" ? "Documents that changed during the snapshot arrived as changes, and do not count as copied" : "";
   cell.colSpan = isLeftOut(c) ? COLUMNS.length - 1 : 1;
-  bar.hidden = !isPending || c.suspended;
+  bar.hidden = !isPending || rejectsWrites(c);
   bar.value = c.estimated ? Math.min(1, c.copied / c.estimated) : 0;
   bar.ariaLabel = "Snapshot of " + c.name;
   setMessage(text, snapshotText(c, isPending && !c.paused ? table.copied.of(c.name, c.copied) : null, table.knowsSnapshots));
-  setTone(text, c.suspended || c.status === "unreadable" ? "bad" : c.paused ? "warn" : isPending ? "" : "quiet");
+  setTone(text, rejectsWrites(c) || c.status === "unreadable" ? "bad" : c.paused ? "warn" : isPending ? "" : "quiet");
 };
 
 /** The API would read such a name as a pattern, or as that of another collection. */

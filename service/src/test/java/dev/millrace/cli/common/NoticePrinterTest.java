@@ -35,7 +35,8 @@ class NoticePrinterTest {
   void countsTheRestOfALongTable() {
     printer.printBriefly(RemarkGroup.of(oldTables(300)), "`all`");
     assertThat(printed.toString(UTF_8).lines())
-        .startsWith("table TABLE is old", "    TABLE", "    t0")
+        .startsWith("table t0 is old", "  This is the first of", "  300 similar messages.")
+        .containsSequence("    TABLE", "    t0")
         .endsWith("    t11", "    and 288 more: see `all`");
   }
 
@@ -44,7 +45,7 @@ class NoticePrinterTest {
     new NoticePrinter(new PrintStream(printed, true, UTF_8))
         .printBriefly(RemarkGroup.of(oldTables(30)), "`all`");
 
-    assertThat(printed.toString(UTF_8).lines()).hasSize(32).endsWith("    t29");
+    assertThat(printed.toString(UTF_8).lines()).hasSize(33).endsWith("    t29");
   }
 
   @Test
@@ -57,7 +58,7 @@ class NoticePrinterTest {
   void labelsEachRowOutsideATerminal() {
     new NoticePrinter(new PrintStream(printed, true, UTF_8)).print("WARNING ", oldTables(3));
     assertThat(printed.toString(UTF_8).lines())
-        .hasSize(5)
+        .hasSize(6)
         .allMatch(it -> it.startsWith("WARNING "));
   }
 

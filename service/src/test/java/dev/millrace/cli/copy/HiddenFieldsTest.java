@@ -251,7 +251,7 @@ class HiddenFieldsTest extends CopyFixture {
       "--set", "collections.peo*={exclude: [phone]}", "--set", "collections.users={include: [name]}"
     };
     assertThat(run("copy", columns).err())
-        .contains("MR-COPY-IN-DOCUMENT", "--omit 'peo*:phone'", "--omit users:FIELD");
+        .contains("MR-COPY-IN-DOCUMENT", "--omit 'peo*:phone'", "--omit users:password");
 
     Ran ran = run("copy", with(columns, "--omit", "peo*:phone"));
     assertThat(ran.code()).as(ran.toString()).isZero();

@@ -62,7 +62,7 @@ class IdleCopyTest extends CopyFixture {
     sql("ALTER TABLE users DROP COLUMN name");
 
     assertThat(copied())
-        .contains("table users lacks column name", "--set 'collections.NAME=")
+        .contains("table users lacks column name", "--set 'collections.orders=")
         .doesNotContain("up to date", "table orders");
     assertThat(failed(2, "--set", "collections.users={exclude: [name}"))
         .contains("--set collections", "matching brackets")

@@ -24,6 +24,10 @@ class ListingTest {
   private final List<SnapshotInfo.Collection> collections = new ArrayList<>();
 
   private void add(int count, String status, long copied, String reason) {
+    add(count, status, copied, reason, false);
+  }
+
+  private void add(int count, String status, long copied, String reason, boolean suspended) {
     for (int i = 0; i < count; i++) {
       String name = "shop.c" + collections.size();
       collections.add(
@@ -37,7 +41,7 @@ class ListingTest {
               0,
               0,
               false,
-              false,
+              suspended,
               Optional.empty(),
               Optional.empty()));
     }
@@ -66,6 +70,16 @@ class ListingTest {
 
             To list everything, run `millrace status --all`.
             """);
+  }
+
+  @Test
+  void aTableThatOnlyWaitsForItsSnapshotIsNotCalledSuspended() {
+    add(1, "pending", 40, "a new snapshot is due: columns of table c0 have new types", true);
+    add(1, "pending", 0, "no right", true);
+
+    assertThat(printed(terminal, Pipeline.RUNNING))
+        .containsPattern("shop.c0 +running")
+        .containsPattern("shop.c1 +suspended");
   }
 
   @Test

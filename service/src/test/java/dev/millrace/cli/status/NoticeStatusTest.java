@@ -20,7 +20,7 @@ class NoticeStatusTest {
   }
 
   private static NoticeInfo group(String text, String list) {
-    return new NoticeInfo(text, List.of("FIELD"), List.of(List.of("a")), text, list);
+    return new NoticeInfo(text, List.of("FIELD"), List.of(List.of("a"), List.of("b")), text, list);
   }
 
   @Test
@@ -28,8 +28,16 @@ class NoticeStatusTest {
     assertThat(
             printed(
                 group("later", NoticeInfo.POSTPONED_CHANGES),
-                group("field FIELD", NoticeInfo.MISSING_VALUES)))
-        .isEqualToNormalizingWhitespace("gaps in the target of pipeline shop: field FIELD FIELD a");
+                group("field a", NoticeInfo.MISSING_VALUES)))
+        .isEqualToNormalizingWhitespace(
+            """
+            gaps in the target of pipeline shop:
+            field a
+              This is the first of 2 similar messages. They differ in these values:
+                FIELD
+                a
+                b
+            """);
   }
 
   @Test

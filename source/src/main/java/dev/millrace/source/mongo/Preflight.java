@@ -482,7 +482,7 @@ public final class Preflight {
       findings.add(
           Finding.ok(
               "Millrace can open the change stream of %s"
-                  .formatted(options.scope().fingerprint())));
+                  .formatted(options.scope().description())));
     }
   }
 

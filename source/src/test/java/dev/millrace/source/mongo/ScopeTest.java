@@ -37,6 +37,16 @@ class ScopeTest {
     return new CopyState.Edits(new TreeSet<>(added), new TreeSet<>(removed), new TreeSet<>());
   }
 
+  @Test
+  void describesItselfInWords() {
+    Scope tenants =
+        new Scope(null, List.of("tenant_*.*"), Set.of(), Set.of(), Set.of("*.sessions"), false);
+
+    assertThat(tenants.description()).isEqualTo("tenant_*.*, except *.sessions");
+    assertThat(scope().description()).isEqualTo("database shop");
+    assertThat(scope("users", "orders").description()).isEqualTo("shop.users, shop.orders");
+  }
+
   private static boolean follows(Scope scope, String collection) {
     return scope.includes(new Namespace("shop", collection));
   }

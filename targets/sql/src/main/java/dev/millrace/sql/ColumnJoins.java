@@ -82,7 +82,7 @@ record ColumnJoins(DeclaredTables tables, List<String> requested) {
     }
     if (!unknown.isEmpty()) {
       throw refusal(
-          "--join %s names no unused column that has the name of a field. Write TABLE.COLUMN as in the warning %s, such as invoices.amount for the column beside amount_"
+          "--join %s names no unused column that has the name of a field. Write the table and the column as in the warning %s, such as invoices.amount for the column beside amount_"
               .formatted(unknown.iterator().next(), dialect().code("COLUMN-UNUSED")));
     }
   }

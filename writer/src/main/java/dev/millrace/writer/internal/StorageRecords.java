@@ -6,6 +6,7 @@ import dev.millrace.model.Term;
 import dev.millrace.owner.Holdings;
 import dev.millrace.owner.OwnerStore;
 import dev.millrace.owner.Owners;
+import dev.millrace.removal.internal.RecordKind;
 import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.table.TableName;
 import dev.millrace.targets.TargetParts.PositionKeeper;
@@ -113,11 +114,11 @@ public final class StorageRecords implements TargetRecords {
   }
 
   @Override
-  public Map<String, Long> count(Deletion deletion) {
+  public Map<RecordKind, Long> count(Deletion deletion) {
     return Map.of(
-        "millrace_commits", removable.hasCommitPoint() ? 1L : 0L,
-        "millrace_suspended", (long) records.readSuspensions().size(),
-        "millrace_collections", (long) entriesOf(deletion.vacated()).size());
+        RecordKind.COMMIT_POINT, removable.hasCommitPoint() ? 1L : 0L,
+        RecordKind.SUSPENSIONS, (long) records.readSuspensions().size(),
+        RecordKind.DROPPED_TABLES, (long) entriesOf(deletion.vacated()).size());
   }
 
   @Override

@@ -248,6 +248,17 @@ public record Scope(
         : qualified(patterns);
   }
 
+  /** Describes the followed collections for messages. */
+  public String description() {
+    String followed =
+        patterns.isEmpty()
+            ? (database == null ? "all databases" : "database " + database)
+            : String.join(", ", qualifiedPatterns());
+    return followed
+        + (leftOut().isEmpty() ? "" : ", except " + String.join(", ", qualified(leftOut())))
+        + (expressions.isAll() ? "" : ", as far as the regular expressions select them");
+  }
+
   /**
    * A fingerprint that is equal for scopes that follow the same collections. Checkpoints store it.
    */

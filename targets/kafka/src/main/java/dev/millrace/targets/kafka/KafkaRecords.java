@@ -44,11 +44,12 @@ record KafkaRecords(KafkaTarget config, String pipeline, KafkaCheckpointStore st
         .map(it ->
             new Table(
                 "",
-                "topic %s, which can also have the records of other writers".formatted(it),
+                "topic " + it,
                 List.of(
                     "kafka-topics.sh --bootstrap-server %s --delete --topic %s"
                         .formatted(
-                            Shell.word(config.servers().getFirst()), Shell.word(literal(it))))))
+                            Shell.word(config.servers().getFirst()), Shell.word(literal(it)))),
+                "A topic can also have the records of other writers."))
         .toList();
   }
 

@@ -9,6 +9,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.owner.Holdings;
 import dev.millrace.owner.OwnerStore;
+import dev.millrace.removal.internal.RecordKind;
 import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.removal.internal.TargetRecords.Deletion;
 import dev.millrace.targets.Cutover;
@@ -25,6 +26,7 @@ import dev.millrace.targets.mongodb.state.StateDocument;
 import dev.millrace.targets.mongodb.state.SuspendedCollections;
 import dev.millrace.targets.mongodb.state.WrittenCollections;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -140,32 +142,45 @@ final class MongoRecords implements TargetRecords {
   }
 
   @Override
-  public Map<String, Long> count(Deletion deletion) {
+  public Map<RecordKind, Long> count(Deletion deletion) {
     return target.translatingErrors(
         READING,
         () -> {
-          Map<String, Long> counts = new HashMap<>();
-          select()
-              .forEach((name, filter) ->
-                  counts.put(name.toString(), target.collection(name).countDocuments(filter)));
+          Map<RecordKind, Long> counts = new EnumMap<>(RecordKind.class);
+          for (Selection each : select()) {
+            long count = target.collection(each.collection()).countDocuments(each.filter());
+            counts.merge(each.kind(), count, Long::sum);
+          }
           return counts;
         });
   }
 
+  private record Selection(RecordKind kind, Namespace collection, Bson filter) {}
+
   /** Returns a filter for each of Millrace's own collections. All are keyed by the pipeline. */
-  private Map<Namespace, Bson> select() {
+  private List<Selection> select() {
     List<BsonValue> kept = identitiesOfData();
-    return Map.of(
-        new CommitDocument(target, config.database(), pipeline).namespace(),
-        Filters.eq(pipeline),
-        new SuspendedCollections(target, config.database(), pipeline).namespace(),
-        ofPipeline(),
-        new Namespace(config.database(), MongoProofs.NAME),
-        ofPipeline(),
-        written.namespace(),
-        Filters.and(ofPipeline(), Filters.nin("uuid", kept)),
-        new Namespace(config.database(), OwnDefinitions.NAME),
-        Filters.and(ofPipeline(), Filters.nin("_id.on", kept)));
+    return List.of(
+        new Selection(
+            RecordKind.COMMIT_POINT,
+            new CommitDocument(target, config.database(), pipeline).namespace(),
+            Filters.eq(pipeline)),
+        new Selection(
+            RecordKind.SUSPENSIONS,
+            new SuspendedCollections(target, config.database(), pipeline).namespace(),
+            ofPipeline()),
+        new Selection(
+            RecordKind.COMPARISONS,
+            new Namespace(config.database(), MongoProofs.NAME),
+            ofPipeline()),
+        new Selection(
+            RecordKind.DROPPED_TABLES,
+            written.namespace(),
+            Filters.and(ofPipeline(), Filters.nin("uuid", kept))),
+        new Selection(
+            RecordKind.DROPPED_TABLES,
+            new Namespace(config.database(), OwnDefinitions.NAME),
+            Filters.and(ofPipeline(), Filters.nin("_id.on", kept))));
   }
 
   /** The names and the UUIDs of the pipeline's existing collections, by which records name them. */
@@ -213,7 +228,7 @@ final class MongoRecords implements TargetRecords {
         "deleting the records of the pipeline from",
         () -> {
           state.deleteCheckpoint(term);
-          select().forEach((name, filter) -> target.collection(name).deleteMany(filter));
+          select().forEach(it -> target.collection(it.collection()).deleteMany(it.filter()));
           return own(DeadLetters.NAME).deleteMany(DeadLetters.of(pipeline));
         });
   }

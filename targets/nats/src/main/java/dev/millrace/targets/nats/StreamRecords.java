@@ -37,9 +37,9 @@ record StreamRecords(NatsTarget config, String pipeline, NatsSession session, St
         .map(it ->
             new Table(
                 "",
-                "stream %s, whose messages contain the resume position, and which can also have the messages of other writers"
-                    .formatted(it),
-                List.of("nats stream rm " + Shell.word(it))))
+                "stream " + it,
+                List.of("nats stream rm " + Shell.word(it)),
+                "The stream's messages contain the resume position. It can also have the messages of other writers."))
         .toList();
   }
 

@@ -2,12 +2,14 @@ package dev.millrace.sql.state;
 
 import dev.millrace.deadletters.internal.DeadLetterTable;
 import dev.millrace.model.Namespace;
+import dev.millrace.removal.internal.RecordKind;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.table.TableName;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -100,14 +102,25 @@ final class RemovableRows {
   /**
    * @param vacated the collections whose tables no longer exist
    */
-  Map<String, Long> count(Set<Namespace> vacated) throws SQLException {
-    Map<String, Long> counts = new HashMap<>();
+  Map<RecordKind, Long> count(Set<Namespace> vacated) throws SQLException {
+    Map<RecordKind, Long> counts = new EnumMap<>(RecordKind.class);
     for (Rows each : select(vacated)) {
       String sql = "SELECT count(*) FROM %s WHERE " + each.condition();
       long count = Long.parseLong(each.table().texts(sql, each.parameters().toArray()).getFirst());
-      counts.merge(each.table().name(), count, Long::sum);
+      counts.merge(kindOf(each.table().name()), count, Long::sum);
     }
     return counts;
+  }
+
+  private static RecordKind kindOf(String table) {
+    return switch (table) {
+      case CommitTable.NAME -> RecordKind.COMMIT_POINT;
+      case FreshnessTable.NAME -> RecordKind.FRESHNESS;
+      case SuspendedTables.NAME -> RecordKind.SUSPENSIONS;
+      case UnchangedRows.SWEEPS, UnchangedRows.NOTES -> RecordKind.SNAPSHOTS;
+      case ColumnSettings.NAME, NamingChoice.NAME -> RecordKind.SETTINGS;
+      default -> RecordKind.DROPPED_TABLES;
+    };
   }
 
   /** Deletes what {@link #count} counts, and the dead letters and the audit's progress. */

@@ -4,6 +4,7 @@ import dev.millrace.checkpoint.CheckpointStore.Stored;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.owner.OwnerStore;
+import dev.millrace.removal.internal.RecordKind;
 import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.sql.database.Database;
 import dev.millrace.sql.database.Dialect;
@@ -87,7 +88,7 @@ public final class SqlRecords implements TargetRecords {
   }
 
   @Override
-  public Map<String, Long> count(Deletion deletion) {
+  public Map<RecordKind, Long> count(Deletion deletion) {
     return database.read(READING, it -> rows(it).count(collectionsOf(deletion)));
   }
 

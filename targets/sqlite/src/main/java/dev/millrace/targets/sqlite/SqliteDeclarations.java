@@ -49,13 +49,15 @@ final class SqliteDeclarations {
             .filter(present -> present.with(need) != present)
             .ifPresent(present -> types.put(column, present.with(need).sql())));
     if (types.containsValue(NumberDeclaration.MIXED.sql())) {
+      List<String> mixed = types.keySet().stream().filter(it -> "".equals(types.get(it))).toList();
       Warning.of(
               "MR-SQLITE-MISMATCH",
               "a column of table {table} has both doubles and integers beyond 2^53, so it loses its declared type: {column}",
               table,
-              types.keySet().stream().filter(it -> "".equals(types.get(it))).toList())
+              String.join(", ", mixed))
           .advice(
-              "SQLite keeps all values exact, but in DuckDB you must write decode(COLUMN)::DOUBLE")
+              "SQLite keeps all values exact, but in DuckDB you must write decode({column})::DOUBLE",
+              mixed.getFirst())
           .risk(Warning.Risk.MISSES_VALUES)
           .log(SqliteDeclarations.class);
     }

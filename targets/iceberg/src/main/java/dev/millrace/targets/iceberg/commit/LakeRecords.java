@@ -2,6 +2,7 @@ package dev.millrace.targets.iceberg.commit;
 
 import dev.millrace.checkpoint.CheckpointStore.Stored;
 import dev.millrace.model.Term;
+import dev.millrace.removal.internal.RecordKind;
 import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.targets.iceberg.catalog.Lake;
 import dev.millrace.targets.iceberg.settings.IcebergNames;
@@ -84,12 +85,13 @@ public final class LakeRecords implements TargetRecords {
   }
 
   @Override
-  public Map<String, Long> count(Deletion deletion) {
+  public Map<RecordKind, Long> count(Deletion deletion) {
     Contents contents = lake.call(state::read).contents();
-    long commitPoints = contents.commitPoint() == null ? 0 : 1;
-    long others =
-        deletion.includesPosition() ? contents.tables().size() + contents.suspended().size() : 0;
-    return Map.of(IcebergNames.ownTable("state", lake.pipeline()), commitPoints + others);
+    boolean isAll = deletion.includesPosition();
+    return Map.of(
+        RecordKind.COMMIT_POINT, contents.commitPoint() == null ? 0L : 1L,
+        RecordKind.SUSPENSIONS, isAll ? contents.suspended().size() : 0L,
+        RecordKind.DROPPED_TABLES, isAll ? contents.tables().size() : 0L);
   }
 
   @Override

@@ -246,7 +246,7 @@ public final class KafkaErrors {
   }
 
   private static String aclAdvice(KafkaSettings config, String what) {
-    return "Allow it: `kafka-acls.sh --bootstrap-server %s --add --allow-principal User:NAME %s`"
+    return "Allow it, with the name of Millrace's user in place of NAME: `kafka-acls.sh --bootstrap-server %s --add --allow-principal User:NAME %s`"
         .formatted(Shell.word(config.servers().getFirst()), what);
   }
 

@@ -51,7 +51,7 @@ public final class SearchFailures {
           Failure.fatal(
               PRIVILEGE,
               failed
-                  + ": grant read, write and manage for the patterns NAME* of each index and millrace_*, with the prefix if you have set one");
+                  + ": grant read, write and manage for a pattern of each index, such as orders*, and for millrace_*, with the prefix if you have set one");
       case "cluster_block_exception", "index_closed_exception" ->
           Failure.transientFailure(BLOCKED, failed + ": open the index, or remove its block", null);
       case "index_not_found_exception", "invalid_index_name_exception" ->

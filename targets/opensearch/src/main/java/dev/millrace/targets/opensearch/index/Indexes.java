@@ -255,7 +255,7 @@ public record Indexes(SearchClient client) {
       throw Blame.table(
           Failure.transientFailure(
               UNSUITABLE,
-              "Millrace cannot use index %s, because its field _millrace has another mapping than Millrace's, as after a _reindex. Create the index again, and add \"_source\": {\"excludes\": [\"_millrace\"]} to the source of the _reindex, or leave the index empty for Millrace to fill. `millrace rebuild NAME --mapping FILE` changes a mapping without these steps"
+              "Millrace cannot use index %s, because its field _millrace has another mapping than Millrace's, as after a _reindex. Create the index again, and add \"_source\": {\"excludes\": [\"_millrace\"]} to the source of the _reindex, or leave the index empty for Millrace to fill. A rebuild changes a mapping without these steps: see `millrace help rebuild`"
                   .formatted(index.name()),
               null));
     }
