@@ -41,8 +41,6 @@ final class HelpLayout {
 
   private final StringBuilder text = new StringBuilder();
 
-  private HelpLayout() {}
-
   /** Sets this layout for the command and its subcommands. */
   static void applyTo(CommandLine line) {
     String all = "all";
@@ -50,7 +48,7 @@ final class HelpLayout {
     line.setHelpSectionMap(Map.of(all, help -> new HelpLayout().of(help.commandSpec())));
   }
 
-  private record Entry(String term, String text) {
+  record Entry(String term, String text) {
     static Optional<Entry> of(String line) {
       Matcher columns = TWO_COLUMNS.matcher(line);
       return columns.matches()
@@ -79,7 +77,7 @@ final class HelpLayout {
         "In place of a file, SOURCE TARGET and these options name the pipeline of a copy:",
         shared.ofAddresses());
     layout.paragraphs("", SharedOptions.REACHING_THE_INSTANCE);
-    return layout.text.toString();
+    return layout.text();
   }
 
   private String of(CommandSpec command) {
@@ -117,6 +115,10 @@ final class HelpLayout {
     return text.toString();
   }
 
+  String text() {
+    return text.toString();
+  }
+
   private void options(String heading, List<OptionSpec> options) {
     section(heading, shown(options).map(HelpLayout::entry).toList());
   }
@@ -136,7 +138,7 @@ final class HelpLayout {
     return shown(options).map(OptionSpec::longestName).collect(Collectors.joining(", "));
   }
 
-  private static Stream<OptionSpec> shown(List<OptionSpec> options) {
+  static Stream<OptionSpec> shown(List<OptionSpec> options) {
     return options.stream()
         .filter(option -> !option.hidden())
         .sorted(Comparator.comparingInt(HelpLayout::sortRank));
@@ -172,7 +174,7 @@ final class HelpLayout {
     }
   }
 
-  private static String inUsage(PositionalParamSpec parameter) {
+  static String inUsage(PositionalParamSpec parameter) {
     String one = parameter.paramLabel() + (parameter.arity().max() > 1 ? "..." : "");
     return parameter.arity().min() == 0 ? "[" + one + "]" : one;
   }
@@ -186,7 +188,7 @@ final class HelpLayout {
     return COMMON.indexOf(option.longestName());
   }
 
-  private static Entry entry(ArgSpec argument) {
+  static Entry entry(ArgSpec argument) {
     if (!(argument instanceof OptionSpec option)) {
       return new Entry(argument.paramLabel(), String.join(" ", argument.description()));
     }
@@ -201,14 +203,14 @@ final class HelpLayout {
         String.join(" ", option.description()));
   }
 
-  private void section(String heading, List<Entry> entries) {
+  void section(String heading, List<Entry> entries) {
     if (!entries.isEmpty()) {
       text.append(System.lineSeparator()).append(heading).append(System.lineSeparator());
       columns(entries);
     }
   }
 
-  private void paragraphs(String... lines) {
+  void paragraphs(String... lines) {
     List<Entry> entries = new ArrayList<>();
     for (String line : lines) {
       Optional<Entry> entry = Entry.of(line);

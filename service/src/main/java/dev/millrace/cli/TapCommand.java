@@ -59,7 +59,7 @@ import tools.jackson.databind.json.JsonMapper;
     name = "tap",
     description = {
       "Reads collections of MongoDB as a Singer tap.",
-      "Writes Singer messages to stdout and logs to stderr. Accepts the config, catalog and state files of singer-io's tap-mongodb. Exits when it has delivered the data that existed at its start."
+      "Writes Singer messages to stdout and logs to stderr. Accepts the config, catalog and state files of singer-io's tap-mongodb, which are JSON. Exits after delivering the data that existed at its start."
     },
     exitCodeList = {
       "0:all data that existed at the start is delivered; with --follow, Ctrl-C or SIGTERM came after that",
@@ -70,7 +70,7 @@ import tools.jackson.databind.json.JsonMapper;
     },
     footer = {
       "",
-      "Keys of the config file (a key without a default is optional):",
+      "Keys of the config file (those without a default are optional):",
       "  connection_string  mongodb://user:password@host:27017/?replicaSet=rs0. Replaces the keys below up to verify_mode.",
       "  host, port  A member of the replica set, or several as host:port. Default port: 27017.",
       "  user, password  Login. Default: no login.",
@@ -107,19 +107,19 @@ final class TapCommand implements Callable<Integer> {
   @Option(
       names = {"-c", "-f", "--config"},
       paramLabel = "FILE",
-      description = {"Config file in JSON: the MongoDB to read. Required, except with --about."})
+      description = {"The MongoDB to read. Required, except with --about."})
   private @Nullable Path config;
 
   @Option(
       names = {"-d", "--discover"},
-      description = {"Print the catalog of all readable collections, then exit. Default: off."})
+      description = {"Print the catalog of all readable collections, then exit."})
   private boolean discover;
 
   @Option(
       names = {"--catalog", "-p", "--properties"},
       paramLabel = "FILE",
       description = {
-        "Catalog file in JSON: the selected streams and their replication methods. Required without --discover and --test."
+        "The selected streams and their replication methods. Required without --discover and --test."
       })
   private @Nullable Path catalog;
 
@@ -127,26 +127,26 @@ final class TapCommand implements Callable<Integer> {
       names = {"-s", "--state"},
       paramLabel = "FILE",
       description = {
-        "State file in JSON: the last state that an earlier run printed. Default: none, start from the beginning."
+        "The last state that an earlier run printed. Default: start from the beginning."
       })
   private @Nullable Path state;
 
   @Option(
       names = "--follow",
-      description = {"Do not exit: continue with new changes of LOG_BASED streams. Default: off."})
+      description = {"Continue with new changes of LOG_BASED streams."})
   private boolean follow;
 
   @Option(
       names = "--test",
       description = {
-        "Check the connection and that the selected collections exist, then exit. Default: off."
+        "Check the connection and that the selected collections exist, then exit."
       })
   private boolean test;
 
   @Option(
       names = "--about",
       description = {
-        "Print name, version and settings of this tap in JSON, then exit. Default: off."
+        "Print name, version and settings of this tap in JSON, then exit."
       })
   private boolean about;
 

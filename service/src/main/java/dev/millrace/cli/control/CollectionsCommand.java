@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
     },
     footer = {
       "",
-      "Millrace stores the change, so it survives a restart. `millrace status` shows where it differs from the configuration file. `millrace reload` discards it and applies the file.",
+      "The change survives a restart. `millrace status` shows where it differs from the configuration file. `millrace reload` discards it and applies the file.",
       "",
       "Example:",
       "  ./millrace collections add users -f millrace.yaml"

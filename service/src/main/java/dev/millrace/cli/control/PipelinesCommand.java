@@ -27,7 +27,7 @@ abstract class PipelinesCommand implements Callable<Integer> {
       paramLabel = "PIPELINE",
       arity = "0..*",
       description = {
-        "Pipelines to ${COMMAND-NAME}, the same as --pipeline. Default: the only pipeline."
+        "Names of pipelines, the same as --pipeline. Default: the only pipeline."
       })
   private List<String> arguments = List.of();
 

@@ -44,7 +44,7 @@ import picocli.CommandLine.Parameters;
     name = "rebuild",
     description = {
       "Gives a search index a new mapping, while searches continue.",
-      "Millrace fills a new index from a snapshot, and keeps both indexes current. Then the new one gets the name and all aliases in one step, and the old one is DELETED, unless it is your own index behind an alias. Each field keeps its definition, unless it lacks values or you replace it. The command prints each type that changes. If you interrupt the command, the pipeline still completes the rebuild."
+      "Millrace fills a new index from a snapshot, and keeps both indexes current. Then the new one gets the name and all aliases in one step, and the old one is DELETED, unless it is your own index behind an alias. Each field keeps its definition, unless it lacks values or you replace it. The command prints each type that changes. The rebuild continues if you interrupt the command."
     },
     exitCodeList = {
       ExitCode.HELP_OK,

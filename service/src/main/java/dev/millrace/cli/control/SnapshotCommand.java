@@ -30,7 +30,7 @@ public final class SnapshotCommand extends CollectionsRequestCommand {
   @Option(
       names = "--overwrite",
       description =
-          "Also DELETE the rows that `operations` or `on_drop: keep` keeps. With NAME, also empty a table whose changed filter matches no document. Default: off.")
+          "Also DELETE the rows that `operations` or `on_drop: keep` keeps. With NAME, also empty a table whose changed filter matches no document.")
   private boolean overwrite;
 
   @Option(names = "--keep-rows", description = "The opposite of --overwrite. Default: on.")

@@ -30,7 +30,7 @@ public final class StartCommand extends PipelinesCommand {
   @Option(
       names = "--overwrite",
       description =
-          "At this start, accept another, a restored or an emptied MongoDB, take over the tables of other pipelines and programs, and make the tables equal to the source: DELETE the rows whose documents it lacks. Only for one pipeline. The consent ends with a change of leader, a reload of the pipeline or a restart. Default: off.")
+          "At this start, accept another, a restored or an emptied MongoDB, take over the tables of other pipelines and programs, and make the tables equal to the source: DELETE the rows whose documents it lacks. Only for one pipeline. The consent ends with a change of leader, a reload of the pipeline or a restart.")
   private boolean overwrite;
 
   public StartCommand(Console console) {

@@ -46,7 +46,7 @@ import picocli.CommandLine.Option;
     name = "copy",
     description = {
       "Copies one or more databases into a target, without a configuration file.",
-      "Checks both sides, copies all that the source has at the start, and prints a summary. The same command resumes after an interruption, and later brings the target up to date: it then also deletes what was deleted in the source. It only reads the source."
+      "Checks both sides, copies all that the source has at the start, and prints a summary. Repeat it to resume, or to update the target: it then also deletes what the source has deleted. It only reads the source."
     },
     exitCodeList = {
       "0:all collections have arrived; the summary names skipped views and time series",
@@ -74,13 +74,13 @@ public final class CopyCommand implements Callable<Integer> {
 
   @Option(
       names = "--follow",
-      description = "After the copy, deliver every change until Ctrl-C or SIGTERM. Default: off.")
+      description = "After the copy, deliver every change until Ctrl-C or SIGTERM.")
   private boolean follow;
 
   @Option(
       names = "--overwrite",
       description =
-          "Make the tables equal to the source, whatever they contain: replace or DELETE other data. Default: off.")
+          "Make the tables equal to the source, whatever they contain: replace or DELETE other data.")
   private boolean overwrite;
 
   @Option(

@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
     description = {
       "Completes a move to another MongoDB, and ends the pipeline for good.",
       "Stop all writers of the source first. The command waits for the last change, copies time series, compares documents and definitions, and turns on unique indexes, TTL and validators. It prints the configuration for a rollback on stdout.",
-      "The pipeline may be running or not. After a crash or an error, run the command again."
+      "The pipeline need not run. After a crash or an error, run the command again."
     },
     exitCodeList = {
       "0:applications can use the target; with --dry-run, nothing prevents the cut-over",
@@ -50,7 +50,7 @@ public final class CutoverCommand implements Callable<Integer> {
   @Option(
       names = "--dry-run",
       description = {
-        "Show what the cut-over would do and what prevents it, and change none of your collections."
+        "Show the steps and obstacles, and change none of your collections."
       })
   private boolean dryRun;
 

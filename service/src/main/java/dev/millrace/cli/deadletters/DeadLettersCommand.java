@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
     name = "deadletters",
     description = {
       "Lists, shows, replays or discards dead letters: documents that the target rejected.",
-      "Millrace removes a dead letter itself when the target accepts a newer version of the document, or when the document is deleted."
+      "Millrace removes a dead letter when its document is deleted, or the target accepts a newer version."
     },
     exitCodeList = {
       ExitCode.HELP_OK,

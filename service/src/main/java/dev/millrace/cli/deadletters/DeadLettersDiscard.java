@@ -49,7 +49,7 @@ final class DeadLettersDiscard implements Callable<Integer> {
   @Option(
       names = "--yes",
       description = {
-        "Confirm that more than one dead letter is deleted. Default: Millrace refuses."
+        "Required to delete more than one dead letter."
       })
   private boolean yes;
 

@@ -48,7 +48,7 @@ final class DeadLettersList implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "100",
       description = {
-        "Maximum number of dead letters to list; 0 lists all. Default: ${DEFAULT-VALUE}."
+        "List at most this many; 0 lists all. Default: ${DEFAULT-VALUE}."
       })
   private int limit;
 
@@ -62,7 +62,7 @@ final class DeadLettersList implements Callable<Integer> {
 
   @Option(
       names = "--json",
-      description = {"Print JSON, one object per line. Default: a table."})
+      description = {"Print JSON, one object per line."})
   private boolean json;
 
   DeadLettersList(Console console) {

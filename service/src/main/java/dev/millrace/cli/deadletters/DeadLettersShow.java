@@ -48,7 +48,7 @@ final class DeadLettersShow implements Callable<Integer> {
       paramLabel = "ID",
       arity = "0..1",
       description = {
-        "Id of the dead letter, as printed by `millrace deadletters list`; the same as --id. Required without --id."
+        "The same as --id. Required without --id."
       })
   private @Nullable String positional;
 

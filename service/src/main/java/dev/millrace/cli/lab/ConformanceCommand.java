@@ -44,7 +44,7 @@ public final class ConformanceCommand extends CommandGroup {
       name = "retryable-writes",
       description = {
         "Tests whether MongoDB applies each write exactly once, also after errors and failovers.",
-        "Use only a deployment for tests: the command makes writes fail on purpose. Without --uri it starts a temporary replica set. See docs/development/conformance.md."
+        "Use only a deployment for tests: the command makes writes fail on purpose. See docs/development/conformance.md."
       },
       // Picocli requires the standard help options to be added before the method's parameters.
       mixinStandardHelpOptions = true,

@@ -26,8 +26,8 @@ import picocli.CommandLine.Option;
     name = "db-workload",
     description = {
       "Inserts, updates, replaces and deletes test documents in one MongoDB collection.",
-      "Runs until Ctrl-C, or until --documents are inserted. It only changes documents that it inserted, and drops nothing. It recognizes its documents by their _id, an ObjectId of 1970 made of the seed and a counter.",
-      "A second run with the same --seed continues after the last document of the first. Runs at the same time need different seeds. If MongoDB does not accept writes, it retries for one minute."
+      "Runs until Ctrl-C, or until --documents are inserted. It drops nothing, and changes only its own documents. It recognizes them by their _id, an ObjectId of 1970 made of the seed and a counter.",
+      "A second run with the same --seed continues the first. Simultaneous runs need different seeds. If MongoDB does not accept writes, it retries for one minute."
     },
     exitCodeList = {
       "0:done, or stopped by Ctrl-C (SIGINT) or SIGTERM",
@@ -78,7 +78,7 @@ public final class DbWorkloadCommand implements Callable<Integer> {
   @Option(
       names = "--rate",
       paramLabel = "N",
-      description = {"Writes per second; 0 is as fast as possible. Default: 10."})
+      description = {"Writes per second; 0 is no limit. Default: 10."})
   private double rate = 10;
 
   @Option(
@@ -93,7 +93,7 @@ public final class DbWorkloadCommand implements Callable<Integer> {
       names = "--seed",
       paramLabel = "N",
       description = {
-        "Seed of the random documents. The same seed and options create the same documents in an empty collection. Default: ${DEFAULT-VALUE}."
+        "The same seed and options create the same random documents in an empty collection. Default: ${DEFAULT-VALUE}."
       })
   private int seed = 1;
 
@@ -101,7 +101,7 @@ public final class DbWorkloadCommand implements Callable<Integer> {
       names = "--document-size",
       paramLabel = "BYTES",
       description = {
-        "Approximate size of each document in bytes, or with a unit such as 4KiB; at least about 400, at most 15MiB. Default: ${DEFAULT-VALUE}."
+        "Approximate size of each document, such as 4KiB, from about 400 bytes to 15MiB. Default: ${DEFAULT-VALUE}."
       })
   private String documentSize = "512";
 

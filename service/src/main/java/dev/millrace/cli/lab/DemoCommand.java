@@ -40,7 +40,7 @@ import picocli.CommandLine.Option;
     name = "demo",
     description = {
       "Shows Millrace at work on temporary servers, with a live web page.",
-      "Starts MongoDB and the target in a temporary folder (downloading them if necessary), and replicates a small shop while its customers place orders. For some targets, a second pipeline keeps the views orders_with_customer and revenue_by_day current. Ctrl-C runs a query in the target, stops the servers and removes their data."
+      "Starts MongoDB and the target in a temporary folder, downloading them if necessary, and replicates a small, busy shop. For some targets, a second pipeline keeps the views orders_with_customer and revenue_by_day current. Ctrl-C runs a query in the target, stops the servers and removes their data."
     },
     exitCodeList = {
       ExitCode.HELP_OK,
@@ -66,7 +66,7 @@ public final class DemoCommand implements Callable<Integer> {
   @Option(
       names = "--documents",
       description = {
-        "Number of different documents to write. Default: no limit; with --exit 1000."
+        "Different documents to write. Default: no limit; with --exit 1000."
       },
       paramLabel = "N")
   private int documents;
@@ -75,27 +75,27 @@ public final class DemoCommand implements Callable<Integer> {
       names = "--preload",
       paramLabel = "M",
       description = {
-        "Number of documents to write before replication starts; they are delivered by the snapshot. Default: half of --documents, or 500."
+        "Documents to write before replication starts, for the snapshot. Default: half of --documents, or 500."
       })
   private int preload = -1;
 
   @Option(
       names = "--awkward",
       description = {
-        "Instead of the shop, write documents with every BSON type, extreme values and mixed types. This is the harder test, and causes warnings about columns. Default: off."
+        "Instead of the shop, write documents with every BSON type, extreme values and mixed types. This harder test causes warnings about columns."
       })
   private boolean awkward;
 
   @Option(
       names = "--rest",
-      description = {"Set `document: rest`, so that tables store each value once. Default: off."})
+      description = {"Set `document: rest`, so that tables store each value once."})
   private boolean rest;
 
   @Option(
       names = "--kill",
       paramLabel = "K",
       description = {
-        "Run the pipeline in its own process, then kill it with SIGKILL and restart it this many times. Requires --exit. Default: 0."
+        "Kill the pipeline's process with SIGKILL and restart it this many times. Requires --exit. Default: 0."
       })
   private int kill;
 
@@ -103,14 +103,14 @@ public final class DemoCommand implements Callable<Integer> {
       names = "--instances",
       paramLabel = "I",
       description = {
-        "Number of instances, 1 or 3 to 9; one of them is the leader. --kill then kills the leader. Default: 1."
+        "Number of instances, 1 or 3 to 9. --kill kills their leader. Default: 1."
       })
   private int instances = 1;
 
   @Option(
       names = "--exit",
       description = {
-        "After the last write, compare source and target document by document, print the result as one line of JSON, and exit. Default: run until Ctrl-C."
+        "After the last write, compare all documents, print the result as one line of JSON, and exit."
       })
   private boolean exit;
 
@@ -129,7 +129,7 @@ public final class DemoCommand implements Callable<Integer> {
   @Option(
       names = "--mongo-uri",
       description = {
-        "Read from this MongoDB, in a new database that is dropped at the end. Default: start a temporary one."
+        "Read from this MongoDB, in a new database that is dropped at the end. Default: a temporary one."
       },
       paramLabel = "URI")
   private @Nullable String mongoUri;
@@ -138,7 +138,7 @@ public final class DemoCommand implements Callable<Integer> {
       names = "--shards",
       paramLabel = "N",
       description = {
-        "Start a sharded cluster with 1 to 9 shards as the source. Each collection is spread over them, chunks move, and shard keys change. Default: a replica set."
+        "Start a source with 1 to 9 shards. Each collection spans them, chunks move, and shard keys change. Default: a replica set."
       })
   private @Nullable Integer shards;
 
@@ -146,7 +146,7 @@ public final class DemoCommand implements Callable<Integer> {
       names = "--stepdown",
       paramLabel = "EVERY",
       description = {
-        "Start MongoDB with three members, and let the primary step down at this interval, for example 5s. Default: never."
+        "Start three MongoDB members, whose primary steps down at this interval, such as 5s. Default: never."
       })
   private @Nullable String stepdown;
 
@@ -159,21 +159,21 @@ public final class DemoCommand implements Callable<Integer> {
   @Option(
       names = "--servers-only",
       description = {
-        "Start the servers, print the commands that run Millrace on them, and wait. The source is empty, unless --preload fills it with the shop. Default: off."
+        "Start the servers, print the commands that run Millrace on them, and wait. The source is empty, unless --preload fills it with the shop."
       })
   private boolean serversOnly;
 
   @Option(
       names = "--standalone",
       description = {
-        "Start a MongoDB that is not a replica set, and wait, to try `millrace check`. Default: off."
+        "Start a MongoDB that is not a replica set, and wait, to try `millrace check`."
       })
   private boolean standalone;
 
   @Option(
       names = "--uninitiated",
       description = {
-        "Start a MongoDB whose replica set is not initiated, and wait, to try `millrace check --initiate`. Default: off."
+        "Start a MongoDB whose replica set is not initiated, and wait, to try `millrace check --initiate`."
       })
   private boolean uninitiated;
 

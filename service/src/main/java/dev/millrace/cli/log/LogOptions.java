@@ -7,7 +7,7 @@ import picocli.CommandLine.Option;
 public class LogOptions {
   @Option(
       names = {"-v", "--verbose", "--debug"},
-      description = {"Log at level debug, and show the stack trace of an error. Default: off."})
+      description = {"Log at level debug, and show the stack trace of an error."})
   boolean verbose;
 
   @Option(

@@ -64,7 +64,7 @@ final class PositionSet implements Callable<Integer> {
         names = "--token",
         paramLabel = "TOKEN",
         description = {
-          "Resume after the change with this resume token: hexadecimal text that starts with 82. Required without --now and --time."
+          "Resume after this resume token: hexadecimal text that starts with 82. Required without --now and --time."
         })
     @Nullable String token;
 
@@ -72,14 +72,14 @@ final class PositionSet implements Callable<Integer> {
         names = "--time",
         paramLabel = "TIME",
         description = {
-          "Resume from this cluster time, for example 2026-01-01T00:00:00Z, or a Unix time in seconds. Required without --now and --token."
+          "Resume from this cluster time, such as 2026-01-01T00:00:00Z, or Unix seconds. Required without --now and --token."
         })
     @Nullable String time;
 
     @Option(
         names = "--now",
         description = {
-          "Resume from the current time; skips all changes that are not delivered yet. Required without --time and --token."
+          "Resume from now, and skip all undelivered changes. Required without --time and --token."
         })
     boolean now;
 

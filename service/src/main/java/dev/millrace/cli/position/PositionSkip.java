@@ -30,7 +30,7 @@ import picocli.CommandLine.Mixin;
     name = "skip",
     description = {
       "Skips the next change of a stopped pipeline: the target never receives it.",
-      "Use it for a change that the target always rejects. Prints which change was skipped. A later update of the same document delivers the whole document."
+      "Use it for a change that the target always rejects. Prints the skipped change. A later update of the same document delivers the whole document."
     },
     exitCodeList = {
       ExitCode.HELP_OK,

@@ -44,12 +44,12 @@ public final class RemoveCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "PIPELINE",
       arity = "0..*",
-      description = {"The pipeline to remove, the same as --pipeline. Default: the only pipeline."})
+      description = {"The same as --pipeline. Default: the only pipeline."})
   private List<String> arguments = List.of();
 
   @Option(
       names = "--dry-run",
-      description = {"Only list what would be deleted, and what would stay. Default: delete."})
+      description = {"Only list what would be deleted, and what would stay."})
   private boolean dryRun;
 
   @Option(

@@ -38,7 +38,7 @@ public final class CheckCommand implements Callable<Integer> {
   @Option(
       names = "--initiate",
       description = {
-        "Before the checks, initiate a replica set with one member, if the MongoDB server was started with --replSet and never initiated. Prints host and set name first. Never changes an initiated server. Default: off."
+        "First initiate a replica set with one member, if MongoDB was started with --replSet. Prints host and set name beforehand. Never changes an initiated server."
       })
   private boolean initiate;
 

@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
     name = "run",
     description = {
       "Runs the pipelines until Ctrl-C or SIGTERM.",
-      "Each pipeline delivers the existing documents first (a snapshot; without a configuration file only if MONGO_SNAPSHOT is true), then every change. `millrace check` tests everything without moving data."
+      "Each pipeline delivers a snapshot of the existing documents (without a file, only if MONGO_SNAPSHOT is true), then every change. Try `millrace check` first."
     },
     exitCodeList = {
       "0:every pipeline has `snapshot: only`, and all snapshots are complete",
@@ -43,9 +43,9 @@ public final class RunCommand implements Callable<Integer> {
           "",
           "If a pipeline fails, the process keeps running. `millrace status`, the log and the web page show the error, and /health/ready returns 503. Logs go to stderr.",
           "",
-          "With SOURCE TARGET, this command is the same as `copy --follow`.",
+          "With SOURCE TARGET, it equals `copy --follow`.",
           "",
-          "Environment variables, if there is no configuration file:",
+          "Environment variables, without a configuration file:",
           "  MONGO_URI  Connection string; the database in its path is replicated. Required.",
           "  MONGO_WATCH_COLLECTIONS  Collections, separated by commas; * matches any text. Default: all.",
           "  MONGO_WATCH_OPERATIONS  Operations, separated by commas; also create, drop, rename, dropDatabase. Default: insert,update,replace,delete.",
@@ -57,18 +57,18 @@ public final class RunCommand implements Callable<Integer> {
       List.of(
           "  HTTP_PORT  Port of the web page, health checks and HTTP API on all interfaces; 0 uses a free port. Default: 3000.",
           "  HTTP_TOKEN  Bearer token for HTTP requests that change something, or that read documents, _ids and error messages. Also used with a file that has no http.token. Default: a random one, in a file that only this user can read.",
-          "  HTTP_TLS_CERTIFICATE  PEM file with the certificate for HTTPS. Default: none, HTTP is not encrypted.",
-          "  HTTP_TLS_KEY  PEM file with its key. Default: the file of the certificate.",
+          "  HTTP_TLS_CERTIFICATE  PEM file with the certificate for HTTPS. Default: no encryption.",
+          "  HTTP_TLS_KEY  PEM file with its key. Default: the certificate's file.",
           "  HTTP_TLS_KEY_PASSWORD  Password of an encrypted key. Default: none.",
-          "  HTTP_TLS_CA  PEM file with the authority of other instances' certificates. Default: the authorities of Java.",
+          "  HTTP_TLS_CA  PEM file with the authority of other instances' certificates. Default: Java's authorities.",
           "  HTTP_TLS_SERVER_NAME  Name in the certificate by which other machines call this instance. Default: its IP address.",
           "  RAFT_CLUSTER_SIZE  Number of instances: 1, or 3 to 9. Default: 3.",
-          "  RAFT_CLUSTER_NAME  Name of the cluster. Default: the name of the stream.",
+          "  RAFT_CLUSTER_NAME  Name of the cluster. Default: the stream's name.",
           "  RAFT_LOG_PATH  Folder for the id and the votes of this instance. Default: ~/.cache/millrace/raft.",
           "  RAFT_ADDRESS  Host, or host:port, where the other instances reach this one. Default: the address from which this machine connects to MongoDB.",
           "  RAFT_PORT  Port for the other instances. Default: the port of the last start, or a free one.",
           "  RAFT_REPLACE_AFTER  Time after which a new instance can replace one that does not answer. Default: 30s.",
-          "  RAFT_TLS  Folder with tls.crt, tls.key and ca.crt, for TLS between instances. Default: none, no TLS.",
+          "  RAFT_TLS  Folder with tls.crt, tls.key and ca.crt, for TLS between instances. Default: no TLS.",
           "For a secret, add _FILE to the name to read it from a file: MONGO_URI_FILE, HTTP_TOKEN_FILE.",
           "",
           "Example:",
@@ -85,7 +85,7 @@ public final class RunCommand implements Callable<Integer> {
   @Option(
       names = "--overwrite",
       description =
-          "At this start, accept another, a restored or an emptied MongoDB, take over the tables of other pipelines and programs, and make the tables equal to the source: DELETE the rows whose documents it lacks. Only for one pipeline, outside a cluster; beside a running instance or cluster, use `millrace start --overwrite`. Default: off.")
+          "At this start, accept another, a restored or an emptied MongoDB, take over the tables of other pipelines and programs, and make the tables equal to the source: DELETE the rows whose documents it lacks. Only for one pipeline, outside a cluster; beside a running instance or cluster, use `millrace start --overwrite`.")
   private boolean overwrite;
 
   private RunCommand(Console console) {

@@ -54,7 +54,7 @@ public final class StatusCommand implements Callable<Integer> {
 
   @Option(
       names = "--json",
-      description = "Print one JSON object with `instance` and `pipelines`. Default: tables.")
+      description = "Print one JSON object with `instance` and `pipelines`.")
   private boolean json;
 
   @Option(

@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "upgrade",
     description = {
-      "Changes the tables of a stopped pipeline to the names and columns that its configuration asks for. If the target allows it, --retype also works while the pipeline runs.",
+      "Gives the tables of a stopped pipeline the configured names and columns. If the target allows it, --retype also works while the pipeline runs.",
       "Tables that have only `id` and `document` get a column for each field, from the documents in the tables. Columns with another type than in `types` change it, and keep their values. If the setting `document` has changed, it converts that column. With `native`, it converts tables that are not native yet. After an interruption, run the command again."
     },
     exitCodeList = {
@@ -59,7 +59,7 @@ final class TablesUpgrade implements Callable<Integer> {
   @Option(
       names = "--dry-run",
       description =
-          "Show the statements, the time, the disk space, and what is in the way; change nothing.")
+          "Show the statements, time, disk space and obstacles; change nothing.")
   private boolean dryRun;
 
   @Option(

@@ -90,19 +90,19 @@ public final class VerifyCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "PIPELINE",
       arity = "0..1",
-      description = {"Name of the pipeline, the same as --pipeline. Default: the only pipeline."})
+      description = {"The same as --pipeline. Default: the only pipeline."})
   private @Nullable String pipeline;
 
   @Option(
       names = "--repair",
-      description = {"Write the current documents to rows that differ. Default: only report them."})
+      description = {"Write the current documents to rows that differ."})
   private boolean repair;
 
   @Option(
       names = "--wait",
       paramLabel = "TIME",
       description = {
-        "How long to check rows again that are still changing or not delivered yet, for example 5m. Default: ${DEFAULT-VALUE}."
+        "How long to check changing or undelivered rows again. Default: ${DEFAULT-VALUE}."
       })
   private String wait = "60s";
 

@@ -29,7 +29,7 @@ final class VerifySelection {
       names = "--id",
       paramLabel = "ID",
       description =
-          "Look only at the documents with this _id, and report what has become of them. Write 24 hex digits, ObjectId(\"…\"), a number, a UUID, a text or Extended JSON. Can be repeated. Default: all documents.")
+          "Report only on the documents with this _id. Write 24 hex digits, ObjectId(\"…\"), a number, a UUID, a text or Extended JSON. Can be repeated. Default: all documents.")
   private List<String> ids = new ArrayList<>();
 
   /** Empty if all documents are compared. */

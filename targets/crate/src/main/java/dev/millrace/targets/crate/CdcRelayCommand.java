@@ -92,7 +92,7 @@ public final class CdcRelayCommand implements PipelineCommand {
   @Option(
       names = "--replace-table",
       description = {
-        "If the table was created by the Python relay (it has no primary key), rename it to NAME_before_millrace and fill a new table with the same column types. Does not change tables that Millrace created. Default: Millrace refuses such a table."
+        "Rename a table of the Python relay (it has no primary key) to NAME_before_millrace, and fill a new one with the same column types. Millrace's own tables stay. Default: Millrace refuses such a table."
       })
   private boolean replaceTable;
 
@@ -106,7 +106,7 @@ public final class CdcRelayCommand implements PipelineCommand {
   @Option(
       names = "--overwrite",
       description = {
-        "At this start, accept another, a restored or an emptied MongoDB, take the table over from another pipeline or program, and make it equal to the source: DELETE the rows whose documents it lacks. Default: off."
+        "At this start, accept another, a restored or an emptied MongoDB, take the table over from another pipeline or program, and make it equal to the source: DELETE the rows whose documents it lacks."
       })
   private boolean overwrite;
 
