@@ -107,7 +107,17 @@ final class HidingRules {
     // neighbours, such as orders_us beside orders_uk, are then wanted.
     return rule.setting().equals(EXCLUDE)
         ? !scope.patterns().contains(name) && Spelling.matchesInAnyCase(rule.written(), name)
-        : Spelling.resemblesCollection(rule.written(), name);
+        : Spelling.resemblesCollection(rule.written(), name)
+            || resemblesWithinDatabase(rule.written(), collection);
+  }
+
+  /** In {@code tenant_*.user}, only the database is a pattern, so each slip after it counts. */
+  private boolean resemblesWithinDatabase(String written, Namespace collection) {
+    int dot = written.indexOf('.');
+    return scope.isDeployment()
+        && dot >= 0
+        && NamePattern.matches(written.substring(0, dot), collection.database())
+        && Spelling.resemblesCollection(written.substring(dot + 1), collection.collection());
   }
 
   private boolean isAccepted(Namespace collection) {

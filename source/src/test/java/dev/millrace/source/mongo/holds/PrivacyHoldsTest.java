@@ -48,6 +48,7 @@ class PrivacyHoldsTest {
   private List<String> followed = List.of();
   private Set<String> excluded = Set.of();
   private String projection = "{}";
+  private boolean followsAllDatabases;
   private int questions;
 
   private static Namespace name(String collection) {
@@ -66,7 +67,8 @@ class PrivacyHoldsTest {
     MongoSourceOptions options =
         new MongoSourceOptions(
             "mongodb://unused",
-            new Scope("shop", followed, Set.of(), Set.of(), excluded, false),
+            new Scope(
+                followsAllDatabases ? null : "shop", followed, Set.of(), Set.of(), excluded, false),
             new Subset(doc("{}"), doc(projection), perCollection),
             EnumSet.allOf(Operation.class),
             FullDocument.LOOKUP,
@@ -210,6 +212,24 @@ class PrivacyHoldsTest {
     "people, staff, false"
   })
   void holdsACollectionIfARuleMatchesNoneButResemblesIt(String rule, String name, boolean isHeld) {
+    mask(rule, "iban");
+    assertThat(isHeld(name, "{iban: 1}")).isEqualTo(isHeld);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "*.user, users, true",
+    "sh*.usres, users, true",
+    "*.order_items, orderItems, true",
+    "*.custmers_*, customers_eu, true",
+    "shop.user, users, true",
+    "tenant_*.user, users, false",
+    "*.temp_*, templates, false",
+    "*.people, users, false"
+  })
+  void aSlipInTheCollectionCountsAlsoAfterAPatternOfDatabases(
+      String rule, String name, boolean isHeld) {
+    followsAllDatabases = true;
     mask(rule, "iban");
     assertThat(isHeld(name, "{iban: 1}")).isEqualTo(isHeld);
   }
