@@ -145,7 +145,8 @@ class ConnectorSetUpsTest extends RelayFixture {
     String unstored = insertWithConnector(collection("users"), 2, it -> it);
     insertWithConnector(otherUsers(), 9, it -> it);
 
-    assertThat(running().said()).contains("starting from position " + Position.of(unstored));
+    assertThat(running().said())
+        .contains("starting from position " + Position.of(unstored).withoutDocumentKey());
   }
 
   @ParameterizedTest

@@ -98,11 +98,12 @@ public record PipelineStart(
 
   private static void logStart(PipelinePlan plan, History history, Term term) {
     String reason = history.stored().isPresent() ? "stored position" : "first start";
+    // The key in an event's token includes the shard key, which can be a private field.
     LOG.info(
         "pipeline {}: term {}, starting from position {} ({})",
         plan.name(),
         term,
-        history.opened(),
+        history.opened().withoutDocumentKey(),
         history.isLost() ? "changes were lost, new snapshot of all collections" : reason);
   }
 

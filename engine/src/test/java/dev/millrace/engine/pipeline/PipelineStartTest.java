@@ -5,6 +5,10 @@ import static dev.millrace.sink.SinkTraits.Flag.MOVES_RENAMED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Owner;
 import dev.millrace.checkpoint.internal.scope.RowRules;
@@ -15,6 +19,7 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Landmark;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
+import dev.millrace.model.Position;
 import dev.millrace.model.Term;
 import dev.millrace.owner.Claim;
 import dev.millrace.owner.MemoryOwners;
@@ -59,6 +64,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 /**
  * The order of a start's requests decides what a kill or a second pipeline finds in between. The
@@ -91,6 +97,7 @@ class PipelineStartTest {
           new StopWriter());
 
   private String scope = "shop/*";
+  private Position opened = Fakes.position(0);
 
   @AfterEach
   void endRun() {
@@ -205,6 +212,30 @@ class PipelineStartTest {
         new Claim(List.of(pipeline), ORDERS, UUID.randomUUID(), Claim.State.FOLLOWED));
   }
 
+  /** The token of an event contains the shard key, which can be a private field. */
+  @Test
+  void logsThePositionWithoutTheKeyOfItsDocument() {
+    String key = "616461406578616D706C652E636F6D";
+    opened = Position.of("826553F100000000012B042C0100296E5A1004463C" + key + "0004");
+    Logger logger = (Logger) LoggerFactory.getLogger(PipelineStart.class);
+    Level usual = logger.getLevel();
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    logger.addAppender(log);
+    logger.setLevel(Level.INFO);
+    try {
+      start(SNAPSHOTS);
+    } finally {
+      logger.setLevel(usual);
+      logger.detachAppender(log);
+    }
+
+    assertThat(log.list)
+        .extracting(ILoggingEvent::getFormattedMessage)
+        .noneMatch(it -> it.contains(key))
+        .anyMatch(it -> it.contains("starting from position 826553F100000000012B0429296E1404 "));
+  }
+
   /** Returns the requests of one start. */
   private String start(CopyPlan copy) {
     PipelinePlan plan =
@@ -233,7 +264,7 @@ class PipelineStartTest {
             "stream",
             Map.of(
                 "opened",
-                Fakes.position(0),
+                opened,
                 "deployment",
                 "admin:production",
                 "scope",

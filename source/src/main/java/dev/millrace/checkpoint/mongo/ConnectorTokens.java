@@ -53,7 +53,9 @@ record ConnectorTokens(
       return Optional.empty();
     }
     Position position = Position.of(ofOwnConnector(newest.getString("value").getValue()));
-    LOG.info("resuming from the position that mongodb-nats-connector stored: {}", position);
+    LOG.info(
+        "resuming from the position that mongodb-nats-connector stored: {}",
+        position.withoutDocumentKey());
     return Optional.of(Checkpoint.initial(position, Term.NONE));
   }
 

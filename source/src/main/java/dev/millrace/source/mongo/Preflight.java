@@ -498,7 +498,8 @@ public final class Preflight {
             .open(Optional.of(stored), new StartFrom.Now(), stored.copy().edits())) {
       source.poll(mayBeSharded ? SHARDED_POLL_MILLIS : SHORTEST_POLL_MILLIS);
       return Finding.ok(
-          "Millrace can resume from the stored position %s".formatted(stored.position()));
+          "Millrace can resume from the stored position %s"
+              .formatted(stored.position().withoutDocumentKey()));
     } catch (MillraceException e) {
       return e.failure() instanceof Failure.PositionLost lost && snapshotAgain
           ? Finding.warning(

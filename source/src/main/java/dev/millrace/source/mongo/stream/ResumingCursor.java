@@ -393,7 +393,7 @@ final class ResumingCursor {
     if (code == MongoFailures.BSON_OBJECT_TOO_LARGE && !open.slim()) {
       LOG.info(
           "a change after position {} is larger than 16 MB; reading it without its pre-image and post-image",
-          open.at());
+          open.at().withoutDocumentKey());
       stream = new Stream.ToOpen(open.at(), true);
       return new EmptyBatch(open.at(), ClusterTime.NONE, facts.now());
     }
@@ -401,7 +401,7 @@ final class ResumingCursor {
       throw Failure.fatal(
           "MR-EVENT-TOO-LARGE",
           "the change after position "
-              + open.at()
+              + open.at().withoutDocumentKey()
               + " is larger than 16 MB even without its pre-image and post-image, so MongoDB cannot"
               + " send it",
           e);
