@@ -278,7 +278,12 @@ public final class ChangeDecoder {
       return f;
     }
     RawValue event = privateFields.event(namespace, f.raw);
-    return event.equals(f.raw) ? f : new EventFields(event.bytes(), event.offset());
+    if (event.equals(f.raw)) {
+      return f;
+    }
+    EventFields hidden = new EventFields(event.bytes(), event.offset());
+    PrivateShardKeys.warnIfChanged(namespace, f.key(), hidden.key());
+    return hidden;
   }
 
   /**
