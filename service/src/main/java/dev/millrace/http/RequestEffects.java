@@ -16,10 +16,10 @@ record RequestEffects(CopyView copy, KeptRows kept) {
     String names = request.names().isEmpty() ? "all collections" : listed(request.names());
     return switch (request) {
       case CopyRequest.Add add ->
-          "added %s: the target gets a snapshot and all later changes; %s%s. Edit the file too, because `millrace reload` discards this change"
+          "added %s: the target gets a snapshot and all later changes; %s%s. Edit the file too, because a reload that changes the pipeline's collections discards this change"
               .formatted(names, PROGRESS, unlessPaused(request, true));
       case CopyRequest.Remove remove ->
-          "removed %s: the rows stay in the target, and get no more changes. Edit the file too, because `millrace reload` discards this change"
+          "removed %s: the rows stay in the target, and get no more changes. Edit the file too, because a reload that changes the pipeline's collections discards this change"
               .formatted(names);
       case CopyRequest.Pause pause ->
           "paused the snapshots of %s until you run `millrace resume`%s. Changes are still written to the target: to stop those too, run `millrace stop`"

@@ -154,7 +154,7 @@ class ChangeRoutesTest {
     assertThat(told("pause", ""))
         .contains("none is running", "Changes are still written", "`millrace stop`");
     assertThat(told("collections", "{\"add\": [\"shop.a\"]}"))
-        .contains("added shop.a:", "`millrace reload` discards");
+        .contains("added shop.a:", "Edit the file too");
 
     pipeline.copy = FakePipeline.someCopied();
     assertThat(told("pause", "")).doesNotContain("none is running");

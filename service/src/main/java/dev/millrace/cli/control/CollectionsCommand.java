@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
     },
     footer = {
       "",
-      "The change survives a restart. `millrace status` shows where it differs from the configuration file. `millrace reload` discards it and applies the file.",
+      "The change survives a restart and a reload. `millrace status` shows where it differs from the configuration file. If you change the pipeline's collections in the file, `millrace reload` discards it and applies the file.",
       "",
       "Example:",
       "  ./millrace collections add users -f millrace.yaml"

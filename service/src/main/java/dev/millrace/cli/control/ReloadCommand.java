@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
     name = "reload",
     description = {
       "Applies the changed configuration file to the running instance.",
-      "Restarts the pipelines whose settings changed; the others continue. Starts new pipelines and stops removed ones. Discards the changes of `collections add` and `collections remove`."
+      "Restarts the pipelines whose settings changed; the others continue. Starts new pipelines and stops removed ones. Keeps the changes of `collections add` and `collections remove`, unless you have changed that pipeline's collections in the file."
     },
     exitCodeList = {
       ExitCode.HELP_OK,

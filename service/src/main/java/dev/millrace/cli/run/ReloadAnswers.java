@@ -12,6 +12,9 @@ import java.util.Optional;
 
 /** Says what a stop, a start or a reload has done to a pipeline. */
 final class ReloadAnswers {
+  static final String EDITS_KEPT =
+      " (and keeps the changes of `collections add` and `collections remove`)";
+
   private ReloadAnswers() {}
 
   /**

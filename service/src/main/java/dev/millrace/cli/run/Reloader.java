@@ -283,7 +283,8 @@ final class Reloader implements Reload {
       if (!changed.contains(pipeline)) {
         String what = applyLimit(pipeline) ? " uses the changed scan_limit" : " has no changes";
         results.add(
-            undoCollectionEdits(name).thenApply(undone -> name + what + undone + stopSuffix(name)));
+            reviewCollectionEdits(before.get(name), pipeline)
+                .thenApply(edits -> name + what + edits + stopSuffix(name)));
       } else if (!started.containsKey(name)) {
         results.add(CompletableFuture.failedFuture(stillStopping(name)));
       } else {
@@ -294,12 +295,12 @@ final class Reloader implements Reload {
                 .get(name)
                 .thenCompose(state ->
                     (state instanceof PipelineState.Running
-                            ? undoCollectionEdits(name)
+                            ? reviewCollectionEdits(before.get(name), pipeline)
                             : CompletableFuture.completedFuture(""))
-                        .thenApply(undone ->
+                        .thenApply(edits ->
                             name
                                 + what
-                                + undone
+                                + edits
                                 + stateSuffix(state)
                                 + stopSuffix(name)
                                 + unstored)));
@@ -338,16 +339,30 @@ final class Reloader implements Reload {
   }
 
   /**
-   * Undoes {@code collections add} and {@code remove}, so that the file applies again. Completes
-   * with the words for the answer.
+   * Undoes {@code collections add} and {@code remove} if the file has a newer selection. A reload
+   * for another reason, such as a new password, must not change which collections are delivered.
+   * Completes with the words for the answer.
    */
-  private CompletableFuture<String> undoCollectionEdits(String name) {
-    CopyState.Edits edits = control.edits(name);
-    return edits.added().isEmpty() && edits.removed().isEmpty()
-        ? CompletableFuture.completedFuture("")
+  private CompletableFuture<String> reviewCollectionEdits(
+      @Nullable Applied before, PipelineConfig after) {
+    CopyState.Edits edits = control.edits(after.name());
+    if (edits.added().isEmpty() && edits.removed().isEmpty()) {
+      return CompletableFuture.completedFuture("");
+    }
+    // Without snapshots, those commands are refused, so nothing else could undo their changes.
+    boolean keepsEdits =
+        before != null
+            && selection(before.config()).equals(selection(after))
+            && after.copy().isOn();
+    return keepsEdits
+        ? CompletableFuture.completedFuture(ReloadAnswers.EDITS_KEPT)
         : control
-            .request(name, new CopyRequest.Reload())
+            .request(after.name(), new CopyRequest.Reload())
             .thenApply(v -> ReloadAnswers.discarded(edits));
+  }
+
+  private static String selection(PipelineConfig pipeline) {
+    return pipeline.source().scope(Set.of()).fingerprint();
   }
 
   /**

@@ -17,8 +17,6 @@ import java.util.function.Predicate;
  * configuration.
  */
 final class SnapshotStatus {
-  private static final String RELOAD = "`millrace reload` applies the file";
-
   private final MillraceConfig config;
   private final Listing listing;
 
@@ -53,6 +51,12 @@ final class SnapshotStatus {
     return String.join(", ", listing.few(names));
   }
 
+  /** Empty if no name is selected. */
+  private Optional<String> joined(List<String> names, Predicate<String> isSelected) {
+    List<String> selected = names.stream().filter(isSelected).toList();
+    return selected.isEmpty() ? Optional.empty() : Optional.of(joined(selected));
+  }
+
   private List<String> commitPointLines(SnapshotInfo.Commit commit, String waiting) {
     List<String> lines = new ArrayList<>();
     String why = commit.reason().isEmpty() ? "" : ": " + commit.reason();
@@ -77,12 +81,20 @@ final class SnapshotStatus {
           name ->
               (patterns.isEmpty() || NamePattern.matchesAny(patterns, name))
                   && !configured.get().source().excludes(name);
-      addDifference(
-          "added while running", edits.added(), inFile.negate(), "not in the file", lines);
-      addDifference("removed while running", edits.removed(), inFile, "still in the file", lines);
+      joined(edits.added(), inFile.negate())
+          .map(
+              "added while running: %s (not in the file; `millrace collections remove NAME` undoes that)"
+                  ::formatted)
+          .ifPresent(lines::add);
+      joined(edits.removed(), inFile)
+          .map(
+              "removed while running: %s (still in the file; `millrace collections add NAME` undoes that)"
+                  ::formatted)
+          .ifPresent(lines::add);
       String follows = configured.get().source().summary();
       if (!pipeline.source().isEmpty() && !pipeline.source().equals(follows)) {
-        lines.add("the file has changed to %s; %s".formatted(follows, RELOAD));
+        lines.add(
+            "the file has changed to %s; `millrace reload` applies the file".formatted(follows));
       }
     }
     List<String> paused = edits.paused();
@@ -91,13 +103,5 @@ final class SnapshotStatus {
       lines.add("paused: " + all + " (`millrace resume` continues)");
     }
     return lines;
-  }
-
-  private void addDifference(
-      String what, List<String> names, Predicate<String> differs, String how, List<String> lines) {
-    List<String> selected = names.stream().filter(differs).toList();
-    if (!selected.isEmpty()) {
-      lines.add("%s: %s (%s; %s)".formatted(what, joined(selected), how, RELOAD));
-    }
   }
 }

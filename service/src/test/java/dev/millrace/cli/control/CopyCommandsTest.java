@@ -76,7 +76,7 @@ class CopyCommandsTest {
   }
 
   @Test
-  void addedCollectionIsCopiedSurvivesARestartAndIsRemovedByReload() throws Exception {
+  void addedCollectionIsCopiedAndStaysUntilTheFileSelectsOthers() throws Exception {
     try (RunningProgram running = start()) {
       awaitCopied(running, "orders");
       awaitSame("orders");
@@ -85,15 +85,13 @@ class CopyCommandsTest {
       awaitCopied(running, "orders", "users");
       awaitSame("orders", "users");
       assertThat(execute("status").out())
-          .contains(
-              "added while running: users (not in the file; `millrace reload -f "
-                  + file()
-                  + "` applies")
+          .contains("added while running: users (not in the file; `millrace collections remove")
           .contains("commit point ")
           .contains(", consistent");
     }
     try (RunningProgram running = start()) {
       awaitCopied(running, "orders", "users");
+      assertThat(execute("reload").out()).contains("rows has no changes (and keeps");
       source.getCollection("users").insertOne(new Document("_id", "later"));
       awaitSame("orders", "users");
 

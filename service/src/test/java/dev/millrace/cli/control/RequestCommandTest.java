@@ -359,13 +359,13 @@ class RequestCommandTest {
         .contains("the next commit point waits for shop.orders")
         .contains("commit points do not include old")
         .contains(
-            "added while running: extra (not in the file; `millrace reload -f "
+            "added while running: extra (not in the file; `millrace collections remove NAME -f "
                 + file
-                + "` applies the file)")
+                + "` undoes that)")
         .contains(
-            "removed while running: users (still in the file; `millrace reload -f "
+            "removed while running: users (still in the file; `millrace collections add NAME -f "
                 + file
-                + "` applies the file)")
+                + "` undoes that)")
         .contains("paused: orders (`millrace resume -f " + file + "` continues)")
         .doesNotContain("the file has changed");
   }

@@ -168,14 +168,45 @@ class ReloaderTest {
   }
 
   @Test
-  void reloadOfAnUnchangedFileDiscardsChangesMadeWhileRunning() {
+  void reloadForAnotherPipelineKeepsAnAddedCollection() throws IOException {
     pipelines.edited.add("a");
+    edit("[orders]", "[orders, carts]");
 
     assertThat(reload())
         .isEqualTo(
-            "applied the configuration: a has no changes (but the reload discards the added invoices: only the collections that the file includes get further changes), b has no changes");
+            "applied the configuration: a has no changes (and keeps the changes of `collections add` and `collections remove`), b uses the changed settings");
 
-    assertThat(pipelines.done).containsExactly("forget the changes of a");
+    assertThat(pipelines.done).containsExactly("stop b", "start b");
+  }
+
+  @Test
+  void reloadOfOtherSettingsKeepsAnAddedCollection() throws IOException {
+    pipelines.edited.add("a");
+    edit("h/shop\", collections: [users]", "other/shop\", collections: [users]");
+
+    assertThat(reload()).contains("a uses the changed settings (and keeps");
+
+    assertThat(pipelines.done).containsExactly("stop a", "start a");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "[users] | [users, carts]",
+        "[users] | [users], exclude: [invoices]",
+        "h/shop\", collections: [users] | h/crm\", collections: [users]",
+        "checkpoint: source | snapshot: never"
+      })
+  void aChangedSelectionDiscardsAnAddedCollection(String from, String to) throws IOException {
+    pipelines.edited.add("a");
+    edit(from, to);
+
+    assertThat(reload())
+        .contains(
+            "a uses the changed settings (but the reload discards the added invoices: only the collections that the file includes get further changes)");
+
+    assertThat(pipelines.done).containsExactly("stop a", "start a", "forget the changes of a");
   }
 
   @ParameterizedTest
