@@ -583,4 +583,30 @@ class CollectionScenariosTest {
           assertThat(s.inSink(A, 0)).isNull();
         });
   }
+
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.MATCH_ANY, names = ".*TABLE_WITH_STATE")
+  void theCommitPointCallsNoCollectionSuspendedThatWorksAgain(SinkKind kind) {
+    Scenario.play(
+        kind,
+        s -> {
+          s.given(A, 0);
+          s.given(B, 0);
+          s.start();
+          s.untilCommitted();
+          s.world.chaos.unwritable(A, true);
+          s.delete(A, 0);
+          s.until("A is suspended", () -> s.view().suspended().equals(List.of(A)));
+          s.world.chaos.unwritable(B, true);
+          s.delete(B, 0);
+          s.until("both are suspended", () -> s.view().suspended().size() == 2);
+          s.world.chaos.unwritable(A, false);
+          s.until(
+              "only B is suspended",
+              () -> s.view().suspended().equals(List.of(B)) && s.inSink(A, 0) == null);
+          assertThat(s.view().commit().reason()).endsWith(" was suspended");
+          s.world.chaos.unwritable(B, false);
+          s.settle();
+        });
+  }
 }

@@ -384,7 +384,8 @@ final class SnapshotCatalog {
   /** Records that the target has skipped changes of a collection. */
   void onChangesSkipped(Namespace name) {
     if (isReplicated(name)) {
-      commitPoints.withdraw("collection " + name + " is suspended");
+      // The reason stays until the next commit point, which can come long after the suspension.
+      commitPoints.withdraw("collection " + name + " was suspended");
     } else if (progress.find(name) == null) {
       progress.become(name, CollectionCopy.left(newGeneration()));
     }

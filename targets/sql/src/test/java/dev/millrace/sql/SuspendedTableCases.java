@@ -91,7 +91,7 @@ public abstract class SuspendedTableCases extends SuspendedCollectionContractTes
     assertThat(committed().consistent()).isTrue();
     deliver(source.update(ORDERS, doc(1, "b")));
     assertThat(committed())
-        .isEqualTo(new CommitPoint(published, false, "a collection is suspended", List.of()));
+        .isEqualTo(new CommitPoint(published, false, "a collection was suspended", List.of()));
   }
 
   @Test

@@ -20,7 +20,7 @@ public record Bookkeeping<T, E extends Exception>(
    */
   public void saveSuspensions(T transaction, Checkpoint checkpoint) throws E {
     if (suspensions.preventCommitPoint(checkpoint)) {
-      commitPoints.withdraw(transaction, "a collection is suspended");
+      commitPoints.withdraw(transaction, "a collection was suspended");
     }
     suspensions.saveIn(transaction);
   }

@@ -123,7 +123,7 @@ class MongoSuspendedCollectionsTest extends SuspendedCollectionContractTest {
         new Change.Committed(new CommitPoint(source.time(), true, "", List.of())));
     assertThat(committed())
         .containsEntry("consistent", false)
-        .containsEntry("reason", "a collection is suspended");
+        .containsEntry("reason", "a collection was suspended");
   }
 
   /** The next commit may be far: a rename could bring outdated documents to another name first. */
@@ -135,7 +135,7 @@ class MongoSuspendedCollectionsTest extends SuspendedCollectionContractTest {
     deliver(source.update(ORDERS, doc(1, "b")));
     assertThat(committed())
         .containsEntry("consistent", false)
-        .containsEntry("reason", "a collection is suspended");
+        .containsEntry("reason", "a collection was suspended");
   }
 
   /** A drop is no part of the transaction, and fails after it. */
