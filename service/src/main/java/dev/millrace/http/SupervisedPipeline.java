@@ -1,5 +1,7 @@
 package dev.millrace.http;
 
+import dev.millrace.checkpoint.CheckpointStore.StoredStop;
+import dev.millrace.checkpoint.internal.stop.StoredStops;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.engine.CopyRequest;
@@ -199,6 +201,10 @@ public final class SupervisedPipeline implements PipelineHandle {
 
   @Override
   public CompletableFuture<Void> request(CopyRequest request) {
-    return supervisor.request(request);
+    Optional<RequestedStop> stop = requestedStop();
+    return stop.isPresent() && hasNoPosition()
+        ? CompletableFuture.failedFuture(
+            StoredStops.refusalWithoutPosition(new StoredStop(stop.get().time())))
+        : supervisor.request(request);
   }
 }

@@ -256,6 +256,11 @@ public final class EngineCodes implements CodeSection {
             "An operator has stopped the pipeline with `millrace stop`. No command, copy or instance runs it until that stop ends.",
             "Run `millrace start` beside the instance. If none runs, start one with `millrace run` first."),
         new Code(
+            "MR-STOP-NO-POSITION",
+            Reaction.REFUSES,
+            "The pipeline is stopped on request, and has no resume position, as after `millrace remove`.",
+            "If you have removed it, delete it from the configuration, and reload a running instance."),
+        new Code(
             "MR-STOP-REFUSED",
             Reaction.REFUSES,
             "The pipeline belongs to a command such as `copy`, and cannot be stopped on request. Or its checkpoint store is a plugin's, which cannot keep a stop.",

@@ -150,7 +150,9 @@ public final class TemporaryInstance implements LocalPipeline {
       stored
           .stop()
           .ifPresent(it -> {
-            throw StoredStops.refusal(it);
+            throw stored.checkpoint().isPresent()
+                ? StoredStops.refusal(it)
+                : StoredStops.refusalWithoutPosition(it);
           });
       Optional<Checkpoint> last = stored.checkpoint().filter(it -> !it.scope().isEmpty());
       if (last.isPresent()

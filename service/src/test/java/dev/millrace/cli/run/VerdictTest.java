@@ -528,8 +528,16 @@ class VerdictTest {
     assertThat(run("status").out())
         .contains("no resume position")
         .doesNotContain("millrace start", "oplog");
+    assertThat(run("snapshot").err())
+        .contains("MR-STOP-NO-POSITION")
+        .doesNotContain("millrace start");
 
     restartProcess();
     awaitWithoutWell(BEHIND, "no resume position");
+
+    program.ifPresent(RunningProgram::close);
+    program = Optional.empty();
+    assertThat(run("deadletters", "replay", "--all").err()).doesNotContain("millrace start");
+    assertThat(run("verify", "--repair").err()).doesNotContain("millrace start");
   }
 }

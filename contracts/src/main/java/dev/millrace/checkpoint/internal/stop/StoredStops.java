@@ -46,6 +46,14 @@ public final class StoredStops {
             .formatted(stop.time()));
   }
 
+  /** As {@link #refusal}, but advises no start, which would replicate a removed pipeline again. */
+  public static MillraceException refusalWithoutPosition(StoredStop stop) {
+    return Failure.fatal(
+        "MR-STOP-NO-POSITION",
+        "the pipeline was stopped on request at %s, and it has no resume position: if you have removed it, delete it from the configuration"
+            .formatted(stop.time()));
+  }
+
   /** Deletes the store's stop, if it has one. */
   public static void lift(CheckpointStore store) {
     store.read().filter(it -> it.stop().isPresent()).ifPresent(it -> store.release(it.term()));
