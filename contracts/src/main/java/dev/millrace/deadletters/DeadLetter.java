@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id the document's {@code _id} as canonical text, or a hash if that text is too long
  * @param key the {@code _id} as a BSON value; empty if {@code id} is a hash and the document is not
- *     stored
+ *     stored, or if {@code namespace} is the old name of a renamed collection. Without a key, the
+ *     document is neither retried nor replayed
  * @param time the 64-bit cluster time of the rejected state
  * @param version identifies the rejected state; it changes with each new rejection
  * @param change the operation, such as {@code insert}; empty if the target does not store it

@@ -138,7 +138,7 @@ final class DeadLettersReplay implements Callable<Integer> {
         console
             .out()
             .println(
-                "%,d of them cannot be replayed, because their _id is unknown; take a new snapshot of the collection with `millrace snapshot`"
+                "%,d of them cannot be replayed, because their _id is unknown or their collection was renamed; take a new snapshot of the collection with `millrace snapshot`"
                     .formatted(unknown));
       }
       if (!remaining.isEmpty()) {

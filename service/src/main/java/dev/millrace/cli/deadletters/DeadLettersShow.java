@@ -91,7 +91,9 @@ final class DeadLettersShow implements Callable<Integer> {
     String document = deadLetter.document();
     line("document", document == null ? "not stored" : document);
     if (deadLetter.key().isEmpty()) {
-      line("replay", "not possible, because the _id is unknown; use `millrace snapshot`");
+      line(
+          "replay",
+          "not possible, because the _id is unknown or the collection was renamed; use `millrace snapshot`");
     }
   }
 

@@ -46,7 +46,7 @@ public final class DeadLetterReplay {
    * @param asked the number of dead letters in the page
    * @param ended how many of these dead letters no longer exist after the replay
    * @param remaining the dead letters that still exist, in their current state, without documents
-   * @param unknown how many could not be replayed, because their {@code _id} is unknown
+   * @param unknown how many could not be replayed, because they have no {@link DeadLetter#key}
    * @param next the cursor for the next page; empty after the last page
    */
   public record Outcome(

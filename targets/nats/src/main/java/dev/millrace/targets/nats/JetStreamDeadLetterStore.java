@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedSet;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Lists and discards the dead letters of a stream, in the order of their subjects. */
@@ -36,7 +35,7 @@ final class JetStreamDeadLetterStore implements DeadLetterStore {
 
   @Override
   public long count(DeadLetterFilter filter) {
-    return letters(store.subjects(), filter, Integer.MAX_VALUE, any -> true).size();
+    return letters(store.subjects(), filter, Integer.MAX_VALUE).size();
   }
 
   /**
@@ -49,65 +48,65 @@ final class JetStreamDeadLetterStore implements DeadLetterStore {
   public Map<Namespace, Long> countByCollection() {
     SortedSet<String> all = store.subjects();
     if (all.size() <= DeadLetterSubjects.MAX_CHECKED) {
-      return letters(all, DeadLetterFilter.ALL, all.size(), any -> true).stream()
-          .collect(Collectors.groupingBy(DeadLetter::namespace, Collectors.counting()));
+      return letters(all, DeadLetterFilter.ALL, all.size()).stream()
+          .collect(Collectors.groupingBy(it -> it.letter().namespace(), Collectors.counting()));
     }
     Map<Namespace, Long> counts = new HashMap<>();
     Map<String, List<String>> byCollection =
         all.stream().collect(Collectors.groupingBy(it -> it.substring(0, it.lastIndexOf('.'))));
     for (List<String> candidates : byCollection.values()) {
-      letters(candidates, DeadLetterFilter.ALL, 1, any -> true)
-          .forEach(first -> counts.put(first.namespace(), (long) candidates.size()));
+      letters(candidates, DeadLetterFilter.ALL, 1)
+          .forEach(first -> counts.put(first.letter().namespace(), (long) candidates.size()));
     }
     return counts;
   }
 
   @Override
   public List<DeadLetter> page(DeadLetterFilter filter, Optional<DeadLetterId> after, int limit) {
-    return pageOf(filter, after, limit, any -> true);
-  }
-
-  /**
-   * Like {@link #page}, without the dead letters of collections that were renamed since. A retry
-   * would not find their documents under the old name, and would publish a false delete.
-   */
-  List<DeadLetter> pageToRetry(DeadLetterFilter filter, Optional<DeadLetterId> after, int limit) {
-    return pageOf(filter, after, limit, it -> !store.hasOldName(it));
-  }
-
-  private List<DeadLetter> pageOf(
-      DeadLetterFilter filter,
-      Optional<DeadLetterId> after,
-      int limit,
-      Predicate<DeadLetterMessages.Stored> isIncluded) {
     SortedSet<String> all = store.subjects();
     // tailSet includes its argument. With a NUL appended, the page begins after that subject.
-    return letters(
+    SortedSet<String> rest =
         after
             .map(last -> all.tailSet(subjects.deadLetter(last.namespace(), last.id()) + '\0'))
-            .orElse(all),
-        filter,
-        limit,
-        isIncluded);
+            .orElse(all);
+    return letters(rest, filter, limit).stream().map(this::withoutKeyIfRenamed).toList();
   }
 
-  private List<DeadLetter> letters(
-      Collection<String> candidates,
-      DeadLetterFilter filter,
-      int limit,
-      Predicate<DeadLetterMessages.Stored> isIncluded) {
-    List<DeadLetter> deadLetters = new ArrayList<>();
+  private List<DeadLetterMessages.Stored> letters(
+      Collection<String> candidates, DeadLetterFilter filter, int limit) {
+    List<DeadLetterMessages.Stored> deadLetters = new ArrayList<>();
     for (String subject : candidates) {
       if (deadLetters.size() < limit) {
         store
             .letter(subject)
-            .filter(isIncluded)
-            .map(DeadLetterMessages.Stored::letter)
-            .filter(deadLetter -> filter.has(deadLetter.address()))
+            .filter(it -> filter.has(it.letter().address()))
             .ifPresent(deadLetters::add);
       }
     }
     return deadLetters;
+  }
+
+  /**
+   * Keeps retries and replays from reading a document under the old name of its collection. They
+   * would not find it there, and would publish a false delete. Both skip a dead letter without a
+   * key.
+   */
+  private DeadLetter withoutKeyIfRenamed(DeadLetterMessages.Stored stored) {
+    DeadLetter it = stored.letter();
+    if (!store.hasOldName(stored)) {
+      return it;
+    }
+    return new DeadLetter(
+        it.namespace(),
+        it.id(),
+        Optional.empty(),
+        it.time(),
+        it.version(),
+        it.change(),
+        it.code(),
+        it.reason()
+            + ". Its collection was renamed since: discard this dead letter, and take a new snapshot under the new name",
+        it.document());
   }
 
   /**
@@ -116,16 +115,13 @@ final class JetStreamDeadLetterStore implements DeadLetterStore {
    */
   @Override
   public List<DeadLetter> newest(int limit) {
-    return store
-        .letter(subjects.deadLetterWildcard())
-        .map(DeadLetterMessages.Stored::letter)
-        .stream()
+    return store.letter(subjects.deadLetterWildcard()).map(this::withoutKeyIfRenamed).stream()
         .toList();
   }
 
   @Override
   public Optional<DeadLetter> find(DeadLetterId address) {
-    return store.letter(address).map(DeadLetterMessages.Stored::letter);
+    return store.letter(address).map(this::withoutKeyIfRenamed);
   }
 
   @Override

@@ -330,7 +330,7 @@ public final class JetStreamSink implements Sink, Exclusivity, Rejections, WarmU
     // Read over a separate connection. A request on the sink's connection would consume the
     // acknowledgements of a batch in flight.
     try (JetStreamDeadLetterStore store = new JetStreamDeadLetterStore(config, pipeline)) {
-      return retries.next(store::pageToRetry, Set.of());
+      return retries.next(store::page, Set.of());
     } catch (MillraceException e) {
       CodedLog.warn(
           LOG,

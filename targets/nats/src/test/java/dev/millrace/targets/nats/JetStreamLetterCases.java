@@ -371,6 +371,28 @@ abstract class JetStreamLetterCases extends JetStreamFixture {
     assertThat(ids()).containsExactly("1", "2");
   }
 
+  /** A replay refreshes each dead letter that has a key, in a page or when it is looked up. */
+  @Test
+  void offersNoKeyToAReplayUnderTheOldNameOfItsCollection() throws Exception {
+    put(large(1));
+    // As if the process had ended before the dead letter was moved.
+    reader().publish(stream + ".docs.rename", new Headers(), "{}");
+    sink = open();
+    sink.fence(SECOND, Optional.of(last));
+    put(large(2));
+
+    List<DeadLetter> letters = letters();
+    DeadLetter old = letters.getFirst();
+    assertThat(old.key()).isEmpty();
+    assertThat(old.reason()).startsWith("needs a message of").contains("renamed");
+    assertThat(letters.getLast().key()).contains(new BsonInt32(2));
+    try (DeadLetterStore box = JetStreamSink.letters(keeping(), "test")) {
+      assertThat(box.find(old.address())).contains(old);
+      assertThat(box.discard(List.of(old))).isEqualTo(1);
+    }
+    assertThat(ids()).containsExactly("2");
+  }
+
   @Test
   void followsARenameAndReplacesThoseOfTheNewName() {
     put(large(1), large(2), Samples.upsert(3, Operation.INSERT, new BsonInt32(3), "other", LARGE));
