@@ -5,13 +5,13 @@ public enum Reaction {
   CONTINUES("continues", "The pipeline continues."),
   RETRIES("retries", "Millrace tries again by itself, with growing pauses."),
   AWAITS_PERSON(
-      "retries, and needs you",
+      "needs you",
       "Millrace tries again by itself, with growing pauses, but only a person can remove the cause."),
   SNAPSHOTS(
-      "takes a new snapshot",
+      "new snapshot",
       "Millrace takes a new snapshot by itself. With `snapshot: never` the pipeline stops."),
   HISTORY(
-      "takes a new snapshot or stops",
+      "snapshot or stop",
       "With `on_history_lost: resnapshot` Millrace takes a new snapshot. With `fail` the pipeline stops."),
   REJECTS(
       "dead letter",
@@ -20,10 +20,10 @@ public enum Reaction {
       "stops",
       "The pipeline stops, and its state is `failed` until a person has acted. Other pipelines continue."),
   STOPS_AT_FIRST_START(
-      "retries, but stops at first start",
+      "retries or stops",
       "If the pipeline has run before, Millrace tries again by itself, with growing pauses. At its first start, or if a new process cannot read the resume position, the pipeline stops, unless the refused login comes from a file."),
   REFUSES("refuses", "The command ends and has changed nothing."),
-  REPORTS("reported by check", "`millrace check` reports it.");
+  REPORTS("finding", "`millrace check` or `millrace copy` reports it.");
 
   private final String label;
   private final String sentence;

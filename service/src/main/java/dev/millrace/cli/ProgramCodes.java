@@ -18,24 +18,23 @@ public final class ProgramCodes implements CodeSection {
         new Code(
             "MR-CONFIG",
             Reaction.REFUSES,
-            "The configuration has errors. Each is listed with its location, the value "
-                + "found and the value expected.",
+            "The configuration has errors.",
             "Correct them, and run `millrace check`."),
         new Code(
             "MR-SETTING-IGNORED",
             Reaction.REPORTS,
-            "A setting, or a part of an address, has no effect. The pipeline runs without it.",
-            "Remove it, or do what the message says."),
+            "A setting, or a part of an address, has no effect.",
+            "Remove it, or follow the message."),
         new Code(
             "MR-SETTINGS-DIFFER",
             Reaction.REFUSES,
-            "A setting that shapes rows, such as `soft_deletes` or `flatten`, differs from the pipeline's last start, or an earlier release did not record it.",
-            "Give the same options or file as then. To change a setting, start the pipeline with the new file, or give `copy` the new value with `--set`."),
+            "A setting that shapes rows, such as `flatten`, differs from the pipeline's last start, or that start did not record it.",
+            "Use the options or file of that start. To change a setting, start the pipeline with the new file, or give `copy` the value with `--set`."),
         new Code(
             "MR-SETTING-CHANGED",
             Reaction.REPORTS,
-            "A setting has changed since the first start, and does not apply to what the target already has.",
-            "Do what the message says. With `millrace copy`, `--overwrite` takes the new snapshot."),
+            "A changed setting does not apply to the data that the target already has.",
+            "Follow the message. With `millrace copy`, `--overwrite` takes a new snapshot."),
         new Code(
             "MR-USAGE",
             Reaction.REFUSES,
@@ -44,28 +43,28 @@ public final class ProgramCodes implements CodeSection {
         new Code(
             "MR-CHECK-READ",
             Reaction.REPORTS,
-            "`check` cannot read a collection as a snapshot does.",
-            "Grant the role `read` on the database to the user of the URI."),
+            "`check` cannot read a collection.",
+            "Grant the role `read` on its database."),
         new Code(
             "MR-CHECK-WRITE",
             Reaction.REPORTS,
-            "The target rejects the documents of a collection, whatever is in them.",
-            "Do what the message says, then check again."),
+            "The target rejects every document of a collection.",
+            "Follow the message."),
         new Code(
             "MR-RUNNING",
             Reaction.REFUSES,
-            "The pipeline, or the member of the cluster, is running, but the command requires that it is stopped. This also happens if the pipeline starts after the command has begun, for example while the command waits for your confirmation.",
-            "Stop the pipeline with `millrace stop`, or end the process of the member. Then run the command again."),
+            "The command requires a stopped pipeline or cluster member, but it runs, or has started meanwhile.",
+            "Run `millrace stop`, or end the member's process. Then repeat the command."),
         new Code(
             "MR-JAVA",
             Reaction.REFUSES,
-            "There is no JDK 25 or newer on this machine.",
+            "Millrace finds no JDK 25 or newer.",
             "Install one, or set `JAVA_HOME`."),
         new Code(
             "MR-BUILD",
             Reaction.REFUSES,
-            "The first build of the program failed.",
-            "Read Maven's messages above the error."),
+            "The build failed, or Maven is missing.",
+            "Install Maven 3.10 or newer, or read its errors above."),
         new Code(
             "MR-WORKLOAD-PRIVILEGE",
             Reaction.REFUSES,
@@ -74,24 +73,22 @@ public final class ProgramCodes implements CodeSection {
         new Code(
             "MR-WORKLOAD-DUPLICATE",
             Reaction.REFUSES,
-            "Another `db-workload` with the same seed is running, or a unique index "
-                + "rejects a document.",
+            "Another `db-workload` uses the same seed, or a unique index rejects a document.",
             "Choose another `--seed` or `--collection`."),
         new Code(
             "MR-LAB-01",
             Reaction.REFUSES,
-            "A server or Python package for the demo or the tests was not found and not"
-                + " downloaded.",
-            "Set the environment variable that the message names to an installed one."),
+            "A server or Python package for the demo or the tests is missing.",
+            "Install it, and set the variable that the message names."),
         new Code(
             "MR-LAB-02",
             Reaction.REFUSES,
-            "A downloaded package does not have the expected checksum.",
-            "Try again. Check the proxy between this machine and the package index."),
+            "A downloaded package has a wrong checksum.",
+            "Try again, and check the proxy."),
         new Code(
             "MR-LAB-03",
             Reaction.REFUSES,
             "A server for the demo or the tests did not start.",
-            "Read the end of its log below the error."));
+            "Read its log below the error."));
   }
 }

@@ -18,17 +18,17 @@ public final class HttpCodes implements CodeSection {
         new Code(
             "MR-NO-INSTANCE",
             Reaction.REFUSES,
-            "No Millrace answers at `http.host` and `http.port`; or no instance runs the pipeline, and the command cannot run it.",
-            "Start it, or pass the configuration file that it was started with."),
+            "No instance answers at `http.host` and `http.port`, or none runs the pipeline that the command needs.",
+            "Start it, or pass the file that it was started with."),
         new Code(
             "MR-OTHER-INSTANCE",
             Reaction.REFUSES,
-            "The instance at `http.host` and `http.port` runs another configuration or does not report it, or the source or target in its file has changed since the last reload. The command has changed nothing.",
-            "Give the command the file and the environment variables of that instance. Give each configuration its own `http.port`. Restart an instance older than 1.0 with this version."),
+            "The instance at `http.host` and `http.port` runs another configuration, or does not report it. Or its file has a new source or target that was not reloaded.",
+            "Use that instance's file and environment variables. Give each configuration its own `http.port`. Restart an instance of another version with this one."),
         new Code(
             "MR-HTTP",
             Reaction.CONTINUES,
-            "The HTTP server could not start. The pipelines run without it.",
+            "The pipelines run without the HTTP server, which failed to start.",
             "Report it with the log."),
         new Code(
             "MR-HTTP-PORT",
@@ -38,8 +38,8 @@ public final class HttpCodes implements CodeSection {
         new Code(
             "MR-HTTP-TLS",
             Reaction.REFUSES,
-            "A file of `http.tls` cannot be used, a command cannot verify an instance's certificate, or only one side uses HTTPS.",
-            "Follow the message. Give commands the configuration that the instance was started with."),
+            "A file of `http.tls` is unusable, a command cannot verify the instance's certificate, or only one side uses HTTPS.",
+            "Follow the message. Give commands the instance's configuration."),
         new Code(
             "MR-HTTP-READ-ONLY",
             Reaction.REFUSES,
@@ -48,13 +48,13 @@ public final class HttpCodes implements CodeSection {
         new Code(
             "MR-HTTP-TOKEN",
             Reaction.REFUSES,
-            "The token is missing or wrong. Changes require it, and so do documents and their `_id`s.",
-            "Use the token that the instance was started with, or else the one in its token file."),
+            "The token is missing or wrong. Changes, documents and `_id`s require it.",
+            "Use the instance's configured token, or the one in its token file."),
         new Code(
             "MR-REQUEST",
             Reaction.REFUSES,
-            "The request is not valid JSON, is larger than 1 MiB, or contains wrong names. Or the instance runs an older release, which does not know it.",
-            "Correct what the message names. `/api/openapi.yaml` describes each request."),
+            "The request is invalid JSON, exceeds 1 MiB, or has wrong names. Or the instance runs another version.",
+            "Compare it with `/api/openapi.yaml`, or use the instance's version."),
         new Code(
             "MR-PIPELINE",
             Reaction.REFUSES,
@@ -63,16 +63,12 @@ public final class HttpCodes implements CodeSection {
         new Code(
             "MR-RELOAD-HANDOVER",
             Reaction.REFUSES,
-            "The reload would take a collection from one pipeline, and the pipeline that includes it"
-                + " instead would be refused its table. Nothing was changed.",
-            "The message names the reason. Usually the new pipeline lacks the private fields of the"
-                + " old one: add them to its `source.private`. To hand the table over without them,"
-                + " add the collection to the new pipeline first, reload, and run `millrace start --overwrite -p NAME`."),
+            "The reload would move a collection to a pipeline that may not take its table.",
+            "Usually the new pipeline lacks private fields of the old one: add them to its `source.private`. To do without them, first add the collection there, reload, and run `millrace start --overwrite -p NAME`."),
         new Code(
             "MR-RELOAD-RESTART",
             Reaction.REFUSES,
-            "Changes of `http`, `log` and `cluster` require a restart of Millrace.",
-            "Restart Millrace. To apply the changes of one pipeline only, run `millrace"
-                + " reload -p NAME`."));
+            "Changes of `http`, `log` and `cluster` require a restart.",
+            "Restart Millrace, or reload one pipeline with `millrace reload -p NAME`."));
   }
 }

@@ -19,8 +19,7 @@ public final class TapCodes implements CodeSection {
             "MR-TAP-STATE",
             Reaction.REFUSES,
             "A value in the state file cannot be read.",
-            "Remove the stream's bookmark from the state. The next run reads the stream"
-                + " completely."),
+            "Remove the stream's bookmark, so that the next run reads it completely."),
         new Code(
             "MR-TAP-NOTHING",
             Reaction.CONTINUES,
@@ -29,33 +28,33 @@ public final class TapCodes implements CodeSection {
         new Code(
             "MR-TAP-STOPPED",
             Reaction.STOPS,
-            "Ctrl-C or SIGTERM ended the tap before it had delivered all data.",
+            "Ctrl-C or SIGTERM ended the tap early.",
             "Run it again with the last state that the target has printed."),
         new Code(
             "MR-TAP-MISSING",
             Reaction.CONTINUES,
-            "A selected collection does not exist, or the user may not see it. The target keeps its rows. The run fails if all selected collections are missing and the state has a bookmark of one. `--test` fails for any missing collection.",
-            "Correct the server in the config, the catalog, or the user's role. If the collection was dropped on purpose, deselect it, or remove its bookmark from the state."),
+            "A selected collection does not exist, or the user may not see it. The target keeps its rows. The run fails if all are missing and one has a bookmark; `--test` fails for any.",
+            "Correct the server, the catalog or the role. After an intended drop, deselect the collection, or remove its bookmark."),
         new Code(
             "MR-TAP-REPLACED",
             Reaction.RETRIES,
-            "A collection was dropped or replaced while the tap read it. The tap begins again, and gives up after five minutes without getting further.",
-            "Run the tap while the collection is not being replaced."),
+            "A collection was dropped or replaced during a read. The tap begins again, and gives up after five minutes without progress.",
+            "Run the tap at another time."),
         new Code(
             "MR-TAP-REFUSED",
             Reaction.REFUSES,
-            "MongoDB cannot read a collection as the catalog asks, or does not let the user read it.",
-            "Correct the catalog, or grant the privilege that the message names."),
+            "MongoDB cannot read a collection as the catalog asks, or the user lacks a privilege.",
+            "Correct the catalog, or grant the privilege."),
         new Code(
             "MR-TAP-VALUES",
             Reaction.CONTINUES,
-            "The target gets some values of a field changed, as text, in a further column, or not at all, because they do not fit the schema.",
+            "Values that do not fit the schema arrive changed, as text, in a further column, or not at all.",
             "Correct the documents, or declare the field as a string in the catalog."),
         new Code(
             "MR-TAP-FIELDS",
             Reaction.CONTINUES,
-            "The catalog's selection leaves out fields that you may expect, the schema lacks the key or has no room for all fields, it gets a field that the rows of earlier runs lack, or an undeclared field has values of several types.",
-            "If you need the fields that the message names, select or declare them, and run a full refresh."),
+            "The catalog leaves out fields that you may expect, or the schema lacks the key or has no room. Or earlier rows lack a new field, or an undeclared field has several types.",
+            "Select or declare the fields that you need, and run a full refresh."),
         new Code(
             "MR-TAP-KEY",
             Reaction.CONTINUES,
@@ -69,12 +68,12 @@ public final class TapCodes implements CodeSection {
         new Code(
             "MR-TAP-DELETES",
             Reaction.CONTINUES,
-            "The tap tells the target to DELETE all rows of a stream, because the change stream reports that its collection was dropped or renamed.",
-            "If the collection has a new name, select that in the catalog."),
+            "The target will DELETE all rows of a stream, because its collection was dropped or renamed.",
+            "After a rename, select the new name in the catalog."),
         new Code(
             "MR-TAP-RENAMED",
             Reaction.CONTINUES,
-            "A stream has another name than in the last run, so its former table gets no more changes.",
+            "A stream has a new name, so its former table gets no more changes.",
             "To keep that table, correct the setting that the message names."));
   }
 }

@@ -10,7 +10,10 @@ import dev.millrace.testing.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -29,6 +32,8 @@ class CodesTest {
 
   private static final Pattern DIALECT_CODE = Pattern.compile("\\bcode\\(\"([A-Z][A-Z-]*)\"\\)");
 
+  private static final String SHARED_SECTION = "Several targets";
+
   /** The page begins with these, because most users meet them. The others follow by title. */
   private static final List<String> FIRST_SECTIONS =
       List.of(
@@ -36,6 +41,7 @@ class CodesTest {
           "MongoDB as the source",
           "Resume position and history",
           "Every target",
+          SHARED_SECTION,
           "PostgreSQL",
           "The copy command",
           "Commands to a running instance",
@@ -43,6 +49,9 @@ class CodesTest {
           "The audit",
           "Live views",
           "TLS");
+
+  private static final Comparator<String> ORDER =
+      Comparator.comparingInt(CodesTest::rank).thenComparing(Comparator.naturalOrder());
 
   private static final List<Common> COMMON =
       List.of(
@@ -69,6 +78,8 @@ class CodesTest {
           new Common(
               "MongoDB was replaced or restored", "MR-POSITION-FOREIGN", "MR-SOURCE-RESTORED"),
           new Common("Millrace runs out of memory", "MR-OUT-OF-MEMORY"));
+
+  private record Explanation(Reaction reaction, String meaning, String action) {}
 
   /** A symptom and its codes, which {@link #everyCodeOfTheManualIsInTheCatalogue} checks. */
   private record Common(String symptom, List<String> codes) {
@@ -159,7 +170,8 @@ class CodesTest {
             # Codes
 
             Every error, warning and finding has a code. Search this page for it, or run `millrace explain CODE`, which shows
-            the same text. This page is generated from the source.
+            the same text. An entry says what happened, and then what to do, if anything. The error's own message has the names,
+            the values and often the command. This page is generated from the source.
 
             ## Common codes
 
@@ -168,29 +180,63 @@ class CodesTest {
             """);
     COMMON.forEach(common -> page.append(common.row()));
     page.append("\n## All codes\n\n");
-    List<CodeSection> sections =
-        Codes.all().sections().stream().sorted(Comparator.comparingInt(CodesTest::rank)).toList();
-    for (CodeSection section : sections) {
-      page.append("- [%s](#%s)\n".formatted(section.title(), LinksTest.anchorOf(section.title())));
+    Map<String, List<List<Code>>> sections = entriesByTitle();
+    for (String title : sections.keySet()) {
+      page.append("- [%s](#%s)\n".formatted(title, LinksTest.anchorOf(title)));
     }
     page.append("\nThe words in italics say what Millrace does by itself:\n\n");
     for (Reaction reaction : Reaction.values()) {
       page.append("- *%s*: %s\n".formatted(reaction.label(), reaction.sentence()));
     }
-    for (CodeSection section : sections) {
-      page.append("\n## ").append(section.title()).append('\n');
-      section.codes().forEach(code -> page.append(entry(code)));
-    }
+    sections.forEach((title, entries) -> {
+      page.append("\n## ").append(title).append('\n');
+      entries.forEach(codes -> page.append(entry(codes)));
+    });
     return page.toString();
   }
 
-  private static int rank(CodeSection section) {
-    int rank = FIRST_SECTIONS.indexOf(section.title());
+  /** Returns the entries of each section. Codes with the same explanation are one entry. */
+  private static Map<String, List<List<Code>>> entriesByTitle() {
+    Map<Explanation, List<Code>> entries = new LinkedHashMap<>();
+    Map<Explanation, String> titles = new HashMap<>();
+    List<CodeSection> sections =
+        Codes.all().sections().stream()
+            .sorted(Comparator.comparing(CodeSection::title, ORDER))
+            .toList();
+    for (CodeSection section : sections) {
+      for (Code code : section.codes()) {
+        Explanation explanation = new Explanation(code.reaction(), code.meaning(), code.action());
+        entries.computeIfAbsent(explanation, _ -> new ArrayList<>()).add(code);
+        titles.merge(explanation, section.title(), (_, _) -> SHARED_SECTION);
+      }
+    }
+    Map<String, List<List<Code>>> byTitle = new TreeMap<>(ORDER);
+    entries.forEach((explanation, codes) ->
+        byTitle.computeIfAbsent(titles.get(explanation), _ -> new ArrayList<>()).add(codes));
+    return byTitle;
+  }
+
+  private static int rank(String title) {
+    int rank = FIRST_SECTIONS.indexOf(title);
     return rank < 0 ? FIRST_SECTIONS.size() : rank;
   }
 
-  private static String entry(Code code) {
-    return "\n### %s\n*%s:* %s\n\n**What to do:** %s\n"
-        .formatted(code.name(), code.reaction().label(), code.meaning(), code.action());
+  private static String entry(List<Code> codes) {
+    Code first = codes.getFirst();
+    List<String> names = codes.stream().map(Code::name).sorted().toList();
+    return "\n%s### %s\n*%s:* %s\n%s"
+        .formatted(
+            names.size() == 1 ? "" : anchors(names),
+            String.join(", ", names),
+            first.reaction().label(),
+            first.meaning(),
+            Codes.action(first.name()).map(action -> "\n" + action + "\n").orElse(""));
+  }
+
+  /** A heading with several codes is the anchor of none of them, so each needs its own. */
+  private static String anchors(List<String> names) {
+    return names.stream()
+        .map(name -> "<a id=\"%s\"></a>".formatted(LinksTest.anchorOf(name)))
+        .collect(Collectors.joining("", "", "\n\n"));
   }
 }

@@ -18,34 +18,32 @@ public final class VerifyCodes implements CodeSection {
         new Code(
             "MR-VERIFY-LOG",
             Reaction.REFUSES,
-            "The target is a log of changes and has no current state to compare.",
+            "A log of changes has no current state to compare.",
             "Nothing."),
         new Code(
             "MR-VERIFY-SCOPE",
             Reaction.REFUSES,
-            "Collections, operations, filter, projection or private fields were changed "
-                + "since the pipeline last ran.",
-            "Start the pipeline with the new configuration first."),
+            "Collections, operations, filter, projection or private fields have changed since the last run.",
+            "Start the pipeline with them first."),
         new Code(
             "MR-VERIFY-REFUSED",
             Reaction.REFUSES,
-            "MongoDB does not return the documents: a privilege is missing, or the "
-                + "collection's collation matches others too.",
+            "The user lacks a privilege, or the collection's collation matches other documents too.",
             "Grant the privilege that the message names."),
         new Code(
             "MR-VERIFY-ROW-SIZE",
             Reaction.REFUSES,
-            "One row, with its child rows, is too large to compare with this heap. Delivery continues.",
-            "Set the heap size that the message names. If another program wrote the row, you can delete it instead."),
+            "A row with its child rows is too large to compare with this heap.",
+            "Set the heap size of the message. If another program wrote the row, you can delete it."),
         new Code(
             "MR-VERIFY-CHANGED",
             Reaction.REFUSES,
-            "A collection was dropped or renamed in the middle of a read.",
-            "Run the command again. The audit tries again by itself."),
+            "A collection was dropped or renamed during a read.",
+            "Repeat the command. The audit does so by itself."),
         new Code(
             "MR-VERIFY-NOTHING",
             Reaction.REFUSES,
-            "The pipeline never ran, has no collection, or its target does not exist. Or `--collections` names a collection that the pipeline does not replicate.",
-            "Start the pipeline once, pass the right configuration file, or correct the name."));
+            "The pipeline never ran, has no collection or no target, or does not replicate a name in `--collections`.",
+            "Start it once, or correct the file or the name."));
   }
 }

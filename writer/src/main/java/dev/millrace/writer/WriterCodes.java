@@ -3,6 +3,7 @@ package dev.millrace.writer;
 import dev.millrace.codes.Code;
 import dev.millrace.codes.CodeSection;
 import dev.millrace.codes.Reaction;
+import dev.millrace.codes.sections.SharedExplanation;
 import java.util.List;
 
 /**
@@ -20,41 +21,21 @@ public final class WriterCodes implements CodeSection {
   @Override
   public List<Code> codes() {
     return List.of(
-        new Code(
-            "MR-TABLES",
-            Reaction.RETRIES,
-            "The target returned an error. If it persists, the document becomes a dead letter, or the collection is suspended.",
-            "If it stays, correct the cause that the message names."),
-        new Code(
-            "MR-TABLES-CLOSED",
-            Reaction.RETRIES,
-            "The connection was closed during an operation.",
-            "Nothing."),
+        SharedExplanation.UNKNOWN_TABLE_ERROR.of("MR-TABLES"),
+        SharedExplanation.CLOSED.of("MR-TABLES-CLOSED"),
         new Code(
             "MR-TABLES-MISFIT",
             Reaction.REJECTS,
             "A table does not accept a document.",
             "Change the table or the document."),
-        new Code(
-            "MR-TABLES-SUSPENDED",
-            Reaction.SNAPSHOTS,
-            "One table rejects every write. The other collections continue. With `snapshot: never`, the pipeline stops.",
-            "Correct the cause that `millrace status` shows."),
-        new Code(
-            "MR-TABLES-TABLE-GONE",
-            Reaction.SNAPSHOTS,
-            "Another program dropped a table of the pipeline.",
-            "Nothing: the snapshot fills a new table. Only a backup has the rows that it kept for deleted documents."),
+        SharedExplanation.SUSPENDED.of("MR-TABLES-SUSPENDED"),
+        SharedExplanation.TABLE_GONE.of("MR-TABLES-TABLE-GONE"),
         new Code(
             "MR-TABLES-TABLE",
             Reaction.STOPS,
-            "A collection was renamed, but another program's table has the new name.",
+            "Another program's table has a renamed collection's new name.",
             "Rename that table, then run `millrace restart`."),
-        new Code(
-            "MR-TABLES-TABLE-NAME",
-            Reaction.STOPS,
-            "The collection's rows are in another table than `sink.table` says, or the name is taken.",
-            "Set the former name in `sink.table` again, or rename the table as the message says. If the name is taken, choose another one."),
+        SharedExplanation.TABLE_NAME.of("MR-TABLES-TABLE-NAME"),
         new Code(
             "MR-TABLES-RECORD",
             Reaction.STOPS,

@@ -18,83 +18,73 @@ public final class EngineCodes implements CodeSection {
         new Code(
             "MR-PLUGIN",
             Reaction.CONTINUES,
-            "A plugin cannot be used: its jar is damaged, was built for another version of Millrace"
-                + " or Java, or has a name that is in use already.",
-            "Remove it, or replace it by one for this version of Millrace and Java."),
+            "A plugin is missing or damaged, was built for another version of Millrace or Java, or has a name that is taken.",
+            "Remove or replace it."),
         new Code(
             "MR-SNAPSHOT-SKIPPED",
             Reaction.CONTINUES,
-            "A pipeline with `snapshot: only` copied nothing, because an earlier run completed its snapshot. The target may lack the changes since then.",
-            "To deliver them, set `snapshot: initial`. For a job that brings the target up to date and ends, use `millrace copy`."),
+            "The target may be outdated: with `snapshot: only`, a run copies nothing after an earlier one has completed.",
+            "Set `snapshot: initial`. For a job that catches up and ends, use `millrace copy`."),
         new Code(
             "MR-HISTORY-LOST",
             Reaction.HISTORY,
-            "The pipeline was down or behind for longer than the oplog reaches back, so"
-                + " MongoDB no longer has the changes in between. The same holds if a shard was removed meanwhile.",
-            "With `resnapshot`, nothing: tables become complete again; logs of "
-                + "changes receive the present documents. With `fail`, run `millrace position set "
-                + "--now`, `millrace restart` and `millrace snapshot`. With `snapshot: "
-                + "never`, set `snapshot: initial` and restart. Then make the oplog larger."),
+            "MongoDB no longer has changes that the target lacks. The pipeline was down or behind for longer than the oplog reaches back, or a shard was removed meanwhile.",
+            "Make the oplog larger. With `resnapshot`, tables become complete again, and logs of changes get the present documents. With `fail`, run `millrace position set --now`, `millrace restart` and `millrace snapshot`. With `snapshot: never`, set `snapshot: initial` and restart."),
         new Code(
             "MR-SOURCE-RESTORED",
             Reaction.STOPS,
-            "MongoDB's history lacks a write that Millrace has seen. It was restored from a backup, or replaced by a new replica set of the same name. So the target may have the only copy of the newest documents. The pipeline takes a new snapshot instead if its file sets `on_history_lost: resnapshot`, or if its target is a log of events.",
+            "The target may have the only copy of the newest documents. MongoDB lacks a write that Millrace has seen: it was restored, or replaced by a replica set of the same name. The pipeline takes a new snapshot instead if its file sets `on_history_lost: resnapshot`, or its target is a log of events.",
             "Back up the target, and add `--overwrite` once. With `on_history_lost: fail` or `snapshot: never`, run `millrace position set --now` and `millrace restart` instead: the rows then stay until a snapshot."),
         new Code(
             "MR-SINK-EMPTY",
             Reaction.CONTINUES,
-            "At a start, a table is empty although Millrace has written rows to it. Another program has emptied it, or all its documents were deleted or rejected.",
-            "Nothing: Millrace takes a new snapshot. To keep the table empty, exclude its collection."),
+            "A start finds an empty table that has had rows, so Millrace takes a new snapshot. Another program has emptied it, or all documents were deleted or rejected.",
+            "To keep it empty, exclude its collection."),
         new Code(
             "MR-SWEEP-REFUSED",
             Reaction.SNAPSHOTS,
-            "At the end of a snapshot, Millrace looked up the rows that it was about to delete. MongoDB still has some of their documents, or did not answer. So no row was deleted, and the collection is suspended until a new snapshot passes this check.",
-            "Nothing, if the next snapshot completes. Otherwise the snapshot misses documents, or the target answers with outdated rows. Check that the URI leads to one deployment, that MongoDB's `validate` accepts the collection, and that no other program writes the column `version`. If all is in order, report it as a bug."),
+            "Before deleting the rows that a snapshot lacked, Millrace looked them up. MongoDB still has some of their documents, or did not answer. So all rows stay, and the collection is suspended until a new snapshot passes this check.",
+            "If it repeats, check that the URI leads to one deployment, that MongoDB's `validate` accepts the collection, and that no other program writes the column `version`. If all is in order, report a bug."),
         new Code(
             "MR-SWEEP-PARTIAL",
             Reaction.CONTINUES,
-            "MongoDB has documents that a snapshot lacked, and cannot show when they were inserted, as with scans and capped collections. Millrace has looked up each row that it was about to delete, and has deleted only those without a document.",
-            "Usually nothing: the change stream or the next scan updates the rows of these documents. Rows whose keys are hashes, or of another program, stay until the next snapshot. If the same ids are reported again, run `millrace verify`."),
+            "MongoDB has documents that a snapshot lacked, and cannot show when they were inserted, as with scans and capped collections. So Millrace looked up each row, and deleted only those without a document. The change stream or the next scan updates the others. Rows with hashed keys, or of another program, stay until the next snapshot.",
+            "If the same ids recur, run `millrace verify`."),
         new Code(
             "MR-HISTORY-LOST-AGAIN",
             Reaction.STOPS,
-            "The history was lost several times and nothing was delivered in between: "
-                + "the oplog is too small for the speed of the target.",
-            "Make the oplog larger with `replSetResizeOplog` (on Atlas: the cluster's setting Minimum Oplog Window), then run `millrace restart`."),
+            "The history was lost several times with no delivery in between, so the oplog is too small for this target.",
+            "Enlarge it with `replSetResizeOplog` (Atlas: Minimum Oplog Window), then run `millrace restart`."),
         new Code(
             "MR-SINK-SILENT",
             Reaction.RETRIES,
-            "The target or the checkpoint store has not answered for 20 s, so the pipeline is not ready."
-                + " After a minute without progress, Millrace connects to the server again, and then waits twice as long.",
-            "Check the server's load, its locks and the network. With stdout, check the program that reads it."),
+            "The target or checkpoint store has not answered for 20 s, so the pipeline is not ready. After a minute without progress, Millrace reconnects, and then waits twice as long.",
+            "Check the server's load, locks and network. With stdout, check the reading program."),
         new Code(
             "MR-HISTORY-SHORT",
             Reaction.CONTINUES,
-            "At the present rate, MongoDB's oplog will soon lose changes that the target lacks. The target is away or too slow, or the pipeline has failed or is stopped on request.",
-            "Make the target available or faster, or the oplog larger with `replSetResizeOplog` (on Atlas: the cluster's setting Minimum Oplog Window)."),
+            "The oplog will soon lose changes that the target lacks, because the pipeline is too slow, waits or is stopped.",
+            "Let it catch up, or enlarge the oplog with `replSetResizeOplog` (Atlas: Minimum Oplog Window)."),
         new Code(
             "MR-POSITION-INVALID",
             Reaction.STOPS,
-            "MongoDB does not accept the stored resume token.",
-            "Run `millrace position show`, then `millrace position set --time TIME` with the"
-                + " time that it prints."),
+            "MongoDB rejects the stored resume token.",
+            "Run `millrace position set --time TIME` with the time from `millrace position show`."),
         new Code(
             "MR-POSITION-FOREIGN",
             Reaction.STOPS,
-            "The stored resume position belongs to another MongoDB deployment: the URI changed, a cluster was cloned, or the server has lost its data. A server counts as another one if all collections of the pipeline are missing or empty, no event explains that, and nothing proves that it is the same. So does a server with another history and none of the former collections. The command `remove` refuses the records of a pipeline with the same name and another MongoDB.",
-            "Correct the URI, or restore MongoDB: the target may have the last copy of its data. To make the target equal to this server, add `--overwrite` to `start`, `run` or `copy` once. That DELETES the rows whose documents it lacks. In the connector or the library, delete the stored position instead."),
+            "The resume position belongs to another deployment: the URI changed, a cluster was cloned, or the server has lost its data. A server counts as another one if all the pipeline's collections are missing or empty, no event explains that, and nothing proves its identity. So does one with another history and none of the former collections. `remove` likewise refuses the records of a pipeline of another MongoDB.",
+            "Correct the URI, or restore MongoDB: the target may have the last copy. To follow this server and DELETE the rows whose documents it lacks, add `--overwrite` to `start`, `run` or `copy` once. In the connector or the library, delete the stored position instead."),
         new Code(
             "MR-POSITION-SHARED",
             Reaction.STOPS,
-            "The target's stream, its state topic or the checkpoint store has the resume position of a pipeline with other collections, operations or rules. Each holds only one position, so two pipelines would skip changes. The other pipeline keeps running. It is only a warning if a stopped pipeline may just have been edited.",
+            "The stream, state topic or checkpoint store has the resume position of a pipeline with other collections, operations or rules. Two pipelines with one position would skip changes. The other one keeps running. If a stopped pipeline may just have been edited, Millrace only warns.",
             "Decide which pipeline keeps it, and follow the message."),
         new Code(
             "MR-POSITION-FUTURE",
             Reaction.STOPS,
-            "The stored resume position is later than MongoDB's newest time: the URI "
-                + "names another deployment, or MongoDB was restored from a backup.",
-            "Correct the URI, or run `millrace position set --now`, and `millrace "
-                + "snapshot` after the start."),
+            "The resume position is later than MongoDB's time: the URI names another deployment, or MongoDB was restored.",
+            "Correct the URI, or run `millrace position set --now`, and `millrace snapshot` after the start."),
         new Code(
             "MR-POSITION-NONE",
             Reaction.REFUSES,
@@ -103,18 +93,17 @@ public final class EngineCodes implements CodeSection {
         new Code(
             "MR-POSITION-LAST",
             Reaction.REFUSES,
-            "`position skip` found no change after the stored position within 10 s.",
-            "Nothing: no change blocks the pipeline."),
+            "`position skip` found no change to skip within 10 s.",
+            "Nothing."),
         new Code(
             "MR-FENCED",
             Reaction.STOPS,
-            "A newer instance has taken over this pipeline, so this one may not write.",
-            "Run only one instance, or several as a cluster. `millrace position show` "
-                + "names the other one."),
+            "A newer instance has taken over this pipeline.",
+            "Run only one instance, or a cluster. `millrace position show` names the other one."),
         new Code(
             "MR-CONTESTED",
             Reaction.STOPS,
-            "An instance outside the cluster takes over the pipeline again and again.",
+            "An instance outside the cluster keeps taking over the pipeline.",
             "Find it with `millrace position show`, and stop it."),
         new Code(
             "MR-STATE-NEWER",
@@ -124,101 +113,93 @@ public final class EngineCodes implements CodeSection {
         new Code(
             "MR-STATE-UNREADABLE",
             Reaction.STOPS,
-            "The stored state of the pipeline is damaged, or another program wrote it.",
-            "Delete the pipeline's document in `cs_resume_tokens`, and its records in "
-                + "`millrace_state`. It then starts as if for the first time."),
+            "The stored state is damaged, or another program wrote it.",
+            "To start from scratch, delete the pipeline's records in `cs_resume_tokens` and `millrace_state`."),
         new Code(
             "MR-STATE-GONE",
             Reaction.CONTINUES,
-            "Another program removed the stored resume position while the pipeline ran."
-                + " Millrace stored it again.",
+            "Another program deleted the resume position, and Millrace stored it again.",
             "Nothing."),
         new Code(
             "MR-STATE-BEHIND",
             Reaction.CONTINUES,
-            "The stored resume position is older than the target's own, as after "
-                + "restoring a backup. Millrace resumes from the target's.",
+            "The checkpoint store is older than the target, as after a restore. Millrace resumes from the target's position.",
             "Nothing."),
         new Code(
             "MR-STATE-RACE",
             Reaction.RETRIES,
-            "Two instances created or took the stored state at the same time.",
+            "Two instances took the stored state at once.",
             "Nothing."),
         new Code(
             "MR-NEW-LOGIN",
             Reaction.RETRIES,
-            "A server refuses the old login, so the pipeline connects with the one that its file contains.",
+            "A server refuses the old login, so the pipeline uses the new one from its file.",
             "Nothing."),
         new Code(
             "MR-SCOPE-CHANGED",
             Reaction.RETRIES,
-            "The set of collections was changed by a command. The pipeline starts again"
-                + " with the new set.",
+            "The pipeline restarts, because a command has changed its collections.",
             "Nothing."),
         new Code(
             "MR-COLLECTION-UNKNOWN",
             Reaction.REFUSES,
-            "The pipeline does not follow a collection of this name, or the collection does not exist.",
+            "The collection does not exist, or the pipeline does not follow it.",
             "`millrace status` lists the names."),
         new Code(
             "MR-COPY-OFF",
             Reaction.REFUSES,
-            "The pipeline has `snapshot: never`, so it takes no snapshots.",
+            "The pipeline has `snapshot: never`.",
             "Set `snapshot: initial` and run `millrace restart`."),
         new Code(
             "MR-HANDLER-FAILED",
             Reaction.RETRIES,
-            "The handler of the changes threw an exception, or does not end. It belongs to a plugin, or to a program"
-                + " that uses Millrace as a library.",
-            "Correct its cause; the log has the stack trace."),
+            "A handler in a plugin or your program threw an exception, or does not end.",
+            "Read the stack trace in the log."),
         new Code(
             "MR-HANDLER-STOPPED",
             Reaction.STOPS,
-            "The handler of the changes threw a `StopReplicationException` or an `Error`. It"
-                + " belongs to a plugin, or to a program that uses Millrace as a library.",
-            "Correct its cause and start again. It resumes with the same changes."),
+            "A handler in a plugin or your program threw a `StopReplicationException` or an `Error`.",
+            "Correct the cause. The next start repeats the same changes."),
         new Code(
             "MR-NOT-RUNNING",
             Reaction.REFUSES,
-            "The pipeline is not running at the moment.",
-            "`millrace status` says why. Then run the command again."),
+            "The pipeline is not running on this instance.",
+            "`millrace status` shows why."),
         new Code(
             "MR-RENEW-CHANGED",
             Reaction.REFUSES,
-            "A collection was dropped, created or renamed while its documents were refreshed, or has not caught up after a suspension.",
-            "Run the command again."),
+            "A collection was dropped, created or renamed during a refresh, or has not caught up after a suspension.",
+            "Repeat the command."),
         new Code(
             "MR-RENEW-MANY",
             Reaction.REFUSES,
-            "A request names more than 1,000 documents to refresh.",
-            "Send several smaller requests."),
+            "A refresh names more than 1,000 documents.",
+            "Send smaller requests."),
         new Code(
             "MR-RENEW-REFUSED",
             Reaction.REFUSES,
-            "MongoDB does not return the documents: a privilege is missing, or the "
-                + "collection's collation matches others too.",
+            "A refresh lacks a privilege, or the collection's collation matches other documents too.",
             "Follow the message. For whole collections use `millrace snapshot`."),
         new Code(
             "MR-CLUSTER-RELIEF",
             Reaction.CONTINUES,
-            "No pipeline has delivered on the leader for 20 s, so another instance becomes "
-                + "the leader.",
-            "Look for the error of its pipelines in the log of this instance."),
+            "No pipeline has delivered on the leader for 20 s, so another instance takes over.",
+            "Read the errors in the old leader's log."),
         new Code(
             "MR-INTERRUPTED",
             Reaction.RETRIES,
-            "An operation was interrupted because Millrace is stopping.",
+            "A stop has interrupted an operation.",
             "Nothing."),
         new Code(
             "MR-OPTIONAL-REFUSED",
             Reaction.REPORTS,
-            "A server refuses a command, an option or a setting that Millrace only prefers. The message says what it costs to do without.",
-            "Nothing, or allow what the message names."),
+            "A server refuses a command, option or setting that Millrace can do without. The message names the cost.",
+            "Allow it, or accept that cost."),
         new Code(
             "MR-NATIVE-LIBRARY",
             Reaction.STOPS,
-            "A library, such as one for compression, needs native code, but the temporary, cache and state folders cannot run it, or it does not exist for this platform.",
-            "Restart with a writable folder that is not mounted with `noexec`: `JAVA_OPTS=-Djava.io.tmpdir=FOLDER`."),
+            "A library's native code does not exist for this platform, or the temporary, cache and state folders cannot run it.",
+            "Choose a writable folder without `noexec`: `JAVA_OPTS=-Djava.io.tmpdir=FOLDER`."),
         new Code(
             "MR-OUT-OF-MEMORY",
             Reaction.STOPS,
@@ -227,24 +208,23 @@ public final class EngineCodes implements CodeSection {
         new Code(
             "MR-HEAP-SMALL",
             Reaction.CONTINUES,
-            "The Java heap is too small for the pipelines and their limits, so Millrace may run out of memory.",
-            "Give Millrace the heap that the message names, or run fewer pipelines in one process."),
+            "Millrace may run out of memory, because the heap is too small for its pipelines.",
+            "Set the heap size of the message, or run fewer pipelines."),
         new Code(
             "MR-STOP-TIMEOUT",
             Reaction.STOPS,
-            "Millrace did not finish its stop in time, and ended without it. The next start resumes from the stored position.",
-            "Nothing. If it happens again, report it with the log."),
+            "A stop took too long, so the process just ended. The next start resumes from the stored position.",
+            "If it repeats, report it with the log."),
         new Code(
             "MR-INTERNAL",
             Reaction.STOPS,
-            "An unexpected error in Millrace itself. If the log has it as a warning, the pipeline continues.",
-            "Report it with the stack trace from the log (`--verbose`). Then run `millrace"
-                + " restart`."),
+            "Millrace has a bug. If the log has it as a warning, the pipeline continues.",
+            "Report it with the stack trace from the log (`--verbose`). Then run `millrace restart`."),
         new Code(
             "MR-SNAPSHOT-DELETES",
             Reaction.CONTINUES,
-            "A snapshot will DELETE rows: you have requested it with `--overwrite` although the settings keep rows, the rules for documents have changed, or a table has no column `version`.",
-            "Nothing, if you intend that. Otherwise stop the pipeline with `millrace stop`, and back up the tables."),
+            "A snapshot will DELETE rows: `--overwrite` overrules settings that keep rows, the rules for documents have changed, or a table has no column `version`.",
+            "If you do not intend that, run `millrace stop`, and back up the tables."),
         new Code(
             "MR-SNAPSHOT-AGAIN",
             Reaction.CONTINUES,
@@ -253,8 +233,8 @@ public final class EngineCodes implements CodeSection {
         new Code(
             "MR-STOP-STORED",
             Reaction.REFUSES,
-            "An operator has stopped the pipeline with `millrace stop`. No command, copy or instance runs it until that stop ends.",
-            "Run `millrace start` beside the instance. If none runs, start one with `millrace run` first."),
+            "An operator has stopped the pipeline with `millrace stop`, so no command or instance runs it.",
+            "Run `millrace start`. If no instance runs, first start one with `millrace run`."),
         new Code(
             "MR-STOP-NO-POSITION",
             Reaction.REFUSES,
@@ -263,17 +243,17 @@ public final class EngineCodes implements CodeSection {
         new Code(
             "MR-STOP-REFUSED",
             Reaction.REFUSES,
-            "The pipeline belongs to a command such as `copy`, and cannot be stopped on request. Or its checkpoint store is a plugin's, which cannot keep a stop.",
+            "The pipeline belongs to a command such as `copy`, or its checkpoint store is a plugin's, which cannot keep a stop.",
             "End the command with Ctrl-C. With a plugin, set `checkpoint: source`."),
         new Code(
             "MR-STOP-UNCONFIRMED",
             Reaction.STOPS,
-            "The pipeline stopped before the target had confirmed all changes. The next start can deliver them again, unless the target stores the resume position.",
+            "The pipeline stopped before the target confirmed all changes. The next start can repeat them, unless the target stores the resume position.",
             "If it happens often, raise `limits.stop_within`."),
         new Code(
             "MR-LOGIN-KEPT",
             Reaction.CONTINUES,
-            "A file with a login is missing or invalid, so the pipeline keeps the login that it read earlier.",
-            "Correct the file before the old login expires."));
+            "A login file is missing or invalid, so the pipeline keeps its earlier login.",
+            "Correct the file before that login expires."));
   }
 }

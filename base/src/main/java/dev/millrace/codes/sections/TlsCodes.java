@@ -18,17 +18,17 @@ public final class TlsCodes implements CodeSection {
         new Code(
             "MR-TLS-FILE",
             Reaction.STOPS_AT_FIRST_START,
-            "A file with a certificate or key is missing, unreadable or damaged, or the key's password is wrong. A running pipeline continues with the files that it read earlier.",
-            "Correct the file that the message names, or its password."),
+            "A certificate or key file is missing, unreadable or damaged, or its password is wrong. A running pipeline keeps the files that it read earlier.",
+            "Correct the file or its password."),
         new Code(
             "MR-TLS-KEY-MISMATCH",
             Reaction.RETRIES,
-            "The key does not belong to the certificate, as when a renewal has replaced only one of them.",
-            "Wait. If it stays, give Millrace the key that the certificate was issued for."),
+            "The key does not belong to the certificate, as in the middle of a renewal.",
+            "If it lasts, supply the certificate's key."),
         new Code(
             "MR-TLS-HANDSHAKE",
             Reaction.AWAITS_PERSON,
-            "The server's certificate is of an unknown authority, has expired, is revoked or names another host; or the server rejects Millrace's certificate.",
-            "Correct what the message names. Millrace reads renewed files at the next attempt."));
+            "The server's certificate has an unknown authority, is expired or revoked, or names another host. Or the server rejects Millrace's certificate.",
+            "Follow the message. Millrace reads renewed files at the next attempt."));
   }
 }

@@ -29,22 +29,22 @@ public final class CopyCodes implements CodeSection {
         new Code(
             OCCUPIED,
             Reaction.REFUSES,
-            "The target has data of another program, source or configuration, which `copy` would replace or delete. Or an earlier run has hidden fields that this one would show.",
-            "Choose another target, or other names in it with `--set`. If you do not need that data, follow the message. For hidden fields, give the options that the message names."),
+            "`copy` would replace or delete data of another program, source or configuration. Or it would show fields that an earlier run has hidden.",
+            "Choose another target, or other names with `--set`. To replace the data, or keep the fields hidden, follow the message."),
         new Code(
             INCOMPLETE,
             Reaction.REPORTS,
-            "Some documents or collections have not arrived. The summary names them, with the reasons.",
-            "Remove the cause, and run the same command again."),
+            "Some documents or collections have not arrived. The summary has the reasons.",
+            "Remove the cause, and repeat the command."),
         new Code(
             SECRETS,
             Reaction.REPORTS,
-            "Fields of sampled documents look like passwords or tokens, and the target gets their values.",
-            "Hide them with `--mask`, `--hash` or `--omit` as the message shows, or leave out their collections with `--exclude`."),
+            "The target gets fields that look like passwords or tokens in a sample.",
+            "Hide them with `--mask`, `--hash` or `--omit`, or leave out their collections with `--exclude`."),
         new Code(
             IN_DOCUMENT,
             Reaction.REPORTS,
-            "`exclude` or `include` gives a field no column, but the column `document` still has its values.",
-            "If the values must not reach the target, name the field in `--omit`, `--mask` or `--hash`. Otherwise nothing."));
+            "`exclude` or `include` gives a field no column, but `document` still has its values.",
+            "To hide them, use `--omit`, `--mask` or `--hash`."));
   }
 }

@@ -27,42 +27,42 @@ public final class CutoverCodes implements CodeSection {
         new Code(
             TARGET,
             Reaction.REFUSES,
-            "The pipeline's target cannot replace the source.",
-            "Compare it with `millrace verify`, then stop the pipeline with `millrace stop`."),
+            "This kind of target cannot replace the source.",
+            "Use `millrace verify`, then `millrace stop`."),
         new Code(
             WRITES,
             Reaction.REFUSES,
-            "A program still writes to the source, or has an open transaction. A transaction counts after 5 s, in a sharded cluster also on another database. Deletes of expired documents do not count. The pipeline has not ended.",
+            "A program still writes to the source, or has a transaction open for over 5 s. In a sharded cluster, transactions of other databases count too. Deletes of expired documents do not count.",
             "Stop all writers of the source, then run `millrace cutover` again."),
         new Code(
             BEHIND,
             Reaction.REFUSES,
-            "Snapshots or changes were not delivered in time. The pipeline has not ended.",
-            "See `millrace status`. Run `millrace cutover` again, if necessary with a longer `--wait`."),
+            "Snapshots or changes were not delivered in time.",
+            "See `millrace status`. Repeat `millrace cutover`, if necessary with a longer `--wait`."),
         new Code(
             INCOMPLETE,
             Reaction.REFUSES,
-            "The target differs from the source, or cannot get one of its definitions. The pipeline has not ended.",
+            "The target differs from the source, or cannot get one of its definitions.",
             "Resolve the listed problems, then run `millrace cutover` again."),
         new Code(
             LATE_WRITES,
             Reaction.STOPS,
-            "The source was written to after the cut-over had ended the pipeline, or its oplog no longer shows that it was not. The target lacks such writes.",
-            "Stop the writer. Repeat its writes in the target or accept their loss, then add `--ignore-late-writes`. If no application uses the target yet, you can move again with a new pipeline name and empty target databases."),
+            "The target lacks writes that the source got after the cut-over, or the oplog no longer rules them out.",
+            "Stop the writer. Repeat its writes in the target or accept their loss, then add `--ignore-late-writes`. If the target is still unused, you can move again with a new pipeline name and empty databases."),
         new Code(
             OTHER_MOVE,
             Reaction.REFUSES,
-            "A cut-over has ended a pipeline of this name that had another source or other settings. Nothing was moved with the present configuration.",
-            "Give the new move another pipeline `name`, and start it with `millrace run`. For the earlier move, use its configuration."),
+            "A cut-over has ended a pipeline of this name with another source or other settings. This configuration has moved nothing.",
+            "Give the new pipeline another `name`, and start it with `millrace run`. For the earlier move, use its configuration."),
         new Code(
             UNCHECKED,
             Reaction.REFUSES,
-            "The cut-over is complete, but Millrace cannot check whether the source was written to since.",
-            "Make the source readable, and run `millrace cutover` again. To print the stored result without this check, add `--ignore-late-writes`."),
+            "The cut-over is complete, but Millrace cannot check the source for later writes.",
+            "Make the source readable, and repeat `millrace cutover`. To skip this check, add `--ignore-late-writes`."),
         new Code(
             UNFINISHED,
             Reaction.STOPS,
-            "The pipeline has ended, but the target does not have all definitions of the source yet.",
+            "The pipeline has ended, but the target still lacks definitions of the source.",
             "Do not use the target yet. Resolve the listed problems, then run `millrace cutover` again."));
   }
 }

@@ -18,7 +18,7 @@ public final class ClusterCodes implements CodeSection {
         new Code(
             "MR-CLUSTER-LOG",
             Reaction.REFUSES,
-            "The folder `RAFT_LOG_PATH` cannot be written, or is damaged.",
+            "The folder `RAFT_LOG_PATH` is damaged or not writable.",
             "Name another folder."),
         new Code(
             "MR-CLUSTER-PORT",
@@ -28,12 +28,12 @@ public final class ClusterCodes implements CodeSection {
         new Code(
             "MR-STOPPING",
             Reaction.RETRIES,
-            "Millrace is stopping while it asks which instance is the leader.",
+            "A stop has interrupted the search for the leader.",
             "Nothing."),
         new Code(
             "MR-CLUSTER-STORE",
             Reaction.RETRIES,
-            "This instance cannot read or change the list of the cluster's members.",
-            "If it lasts, check that the instance reaches the checkpoint store and the other members."));
+            "This instance cannot read or change the list of members.",
+            "If it lasts, check that it reaches the checkpoint store and the other members."));
   }
 }

@@ -2,6 +2,7 @@ package dev.millrace.sql;
 
 import dev.millrace.codes.Code;
 import dev.millrace.codes.Reaction;
+import dev.millrace.codes.sections.SharedExplanation;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -21,108 +22,92 @@ public final class ColumnCodes {
                 new Code(
                     prefix + "COLUMNS",
                     Reaction.STOPS,
-                    "`columns` or `document` does not match the pipeline's tables, or `tables upgrade` cannot change a type or name for the reason in the message.",
-                    "To convert the tables, stop the pipeline with `millrace stop`, and run `millrace tables upgrade`. To leave the tables as they are, undo the change of the setting."),
-                new Code(
-                    prefix + "FIELDS",
-                    Reaction.CONTINUES,
-                    "Documents have more different fields than `max_columns`, or a name above 2,000 bytes. These get no columns; all fields are in `document`.",
-                    "Usually nothing. Such documents often have ids as names of fields."),
+                    "`columns` or `document` does not match the existing tables, or `tables upgrade` cannot change a type or name.",
+                    "Undo the change of the setting. Or convert the tables: run `millrace stop`, then `millrace tables upgrade`."),
+                SharedExplanation.FIELDS.of(prefix + "FIELDS"),
                 new Code(
                     prefix + "TABLE",
                     Reaction.STOPS,
-                    "The only collection needs a table whose name another program's table has, without the columns `id` (unique) and `document`. Or its `id` or `version` is not text. Millrace has not changed it. Or Millrace lost its records, and a column has values that fit no field.",
-                    "For a column, follow the message. If the table is meant for this collection, add the missing columns. Otherwise rename it, or choose other names with `sink.table`. Then run `millrace restart`."),
-                new Code(
-                    prefix + "TABLE-GONE",
-                    Reaction.SNAPSHOTS,
-                    "Another program dropped a table of the pipeline.",
-                    "Nothing: the snapshot fills a new table. Only a backup has the rows that it kept for deleted documents."),
-                new Code(
-                    prefix + "TABLE-SUSPENDED",
-                    Reaction.SNAPSHOTS,
-                    "One table rejects all writes, for example because a column is missing or a session locks it. All others continue.",
-                    "Do what the message says. Millrace then delivers the missed changes, or takes a new snapshot if they are not enough."),
+                    "Another program's table has the name that the only collection needs. It lacks `id` (unique) or `document`, or its `id` or `version` is not text. Or Millrace lost its records, and a column's values fit no field. Or a lock keeps Millrace from altering a table.",
+                    "For a column or a lock, follow the message. Otherwise adapt or rename the table, or set `sink.table`. Then run `millrace restart`."),
+                SharedExplanation.TABLE_GONE.of(prefix + "TABLE-GONE"),
+                SharedExplanation.SUSPENDED.of(prefix + "TABLE-SUSPENDED"),
                 new Code(
                     prefix + "TABLE-ALTERED",
                     Reaction.RETRIES,
-                    "Another program changed a table's columns while the pipeline ran.",
+                    "Another program changed a table's columns, and Millrace adapts to them.",
                     "Nothing."),
                 new Code(
                     prefix + "MISFIT",
                     Reaction.REJECTS,
-                    "The table rejects a document, because of a constraint, a trigger or a value that the database cannot store. Or a trigger or rule skips the write.",
+                    "A constraint or trigger rejects a document, the database cannot store a value, or a trigger or rule skips the write.",
                     "Change the table or the document."),
                 new Code(
                     prefix + "MISMATCH",
                     Reaction.CONTINUES,
-                    "Values have another type than their column, for example the hashes of a number that became private. Or they cannot be converted to a type that you chose, or the row has no room for them. The column is NULL, or has numbers as text. `document` has the values.",
-                    "If the field has a new type and the column does not follow by itself, run `millrace tables upgrade --retype COLLECTION.FIELD`. For a type that you chose, correct the documents or the type."),
+                    "A column is NULL, or has numbers as text; `document` has the values. They have another type, as the hashes of a private number do, or do not convert to your chosen type. Or the row has no room.",
+                    "If a column does not follow its field's new type, run `millrace tables upgrade --retype COLLECTION.FIELD`. For a chosen type, correct it or the documents."),
                 new Code(
                     prefix + "RETYPED",
                     Reaction.CONTINUES,
-                    "A column has changed its type, because all values of its field have another one, or because of `tables upgrade`. Or Millrace has abandoned such a change, and the column is as before.",
-                    "Adapt the queries that need the old type, and load incremental models from scratch. To keep a type for good, name it in `types`."),
+                    "A column has a new type, because all its values have one, or because of `tables upgrade`. Or Millrace has abandoned such a change.",
+                    "Adapt queries, and load incremental models from scratch. To keep a type, name it in `types`."),
                 new Code(
                     prefix + "COLUMN-STALE",
                     Reaction.CONTINUES,
-                    "A column or table does not follow the documents, because the settings or the table changed, or the tables `millrace_…` were lost.",
+                    "A column or table no longer follows the documents: the settings or the table changed, or the tables `millrace_…` were lost.",
                     "Undo the change, or drop what no query needs. After a change of `types`, run `millrace tables upgrade`."),
                 new Code(
                     prefix + "COLUMN-UNUSED",
                     Reaction.CONTINUES,
-                    "A column that you declared does not get its field. Either its field is in another column, such as `amount_` beside `amount`, or `check` found no field for a column that needs a value.",
-                    "To move the field, stop the pipeline with `millrace stop`, and run `millrace tables upgrade --join TABLE.COLUMN`. To give a column a field of another name, set `rename` or `snake_case`."),
+                    "A column that you declared gets no values. Its field is in another column, such as `amount_`, or `check` found no field for a required column.",
+                    "To move the field, run `millrace stop`, then `millrace tables upgrade --join TABLE.COLUMN`. For a field of another name, set `rename` or `snake_case`."),
                 new Code(
                     prefix + "TABLE-REPLACED",
                     Reaction.CONTINUES,
-                    "You created an empty table with no other columns than Millrace needs, and with nothing attached. Millrace replaces it by its own table.",
-                    "Nothing. To keep your table, give `id` and `version` a text type, and declare at least one column for a field."),
+                    "Millrace replaces an empty table of yours that has only Millrace's columns, and nothing attached.",
+                    "To keep yours, make `id` and `version` text, and declare a column for a field."),
                 new Code(
                     prefix + "COLUMN-UNFILLED",
                     Reaction.CONTINUES,
-                    "Older rows can lack the values of some columns. Millrace takes a new snapshot, except with `snapshot: never`, a table without `version`, and in `tables upgrade`.",
-                    "In those cases, run `millrace snapshot`. It deletes the rows whose documents no longer exist."),
+                    "Older rows can lack values of some columns. Millrace takes a new snapshot, except with `snapshot: never`, a table without `version`, or `tables upgrade`.",
+                    "In those cases, run `millrace snapshot`. It deletes rows without documents."),
                 new Code(
                     prefix + "POSTPONED",
                     Reaction.CONTINUES,
-                    "Millrace cannot add, fill or retype a column, or drop a table, for example during a long query or a dump. Rows keep arriving, and `document` has all values. Millrace completes the change by itself. After an upgrade, the message can also say that older rows get numbers or dates from text.",
-                    "Nothing, if another session uses the table. Otherwise remove the cause, or run the statement in the message. If older rows get values, load incremental models in full afterwards."),
+                    "Millrace cannot yet add, fill or retype a column, or drop a table, as during a long query or a dump. Rows keep arriving, `document` has all values, and Millrace completes the change later. The message can also announce that older rows get numbers or dates from text.",
+                    "Wait for the other session, or follow the message. If older rows get values, load incremental models in full afterwards."),
                 new Code(
                     prefix + "FRESHNESS",
                     Reaction.CONTINUES,
-                    "Millrace cannot create or write the table `millrace_freshness`, so its times are missing or outdated. Rows keep arriving, and Millrace tries again with a later batch.",
-                    "Remove the cause that the message names. If you have altered the table, drop it: Millrace creates it again."),
-                new Code(
-                    prefix + "JOIN",
-                    Reaction.CONTINUES,
-                    "A join with `id` misses rows, such as those whose `_id` is text of digits, and the table has no other column for these ids.",
-                    "Run `millrace snapshot`, and join by the column that the message names."),
+                    "Millrace cannot create or write `millrace_freshness`, so its times are missing or outdated. It tries again with a later batch.",
+                    "Remove the cause. If you have altered the table, drop it: Millrace creates it again."),
+                SharedExplanation.JOIN.of(prefix + "JOIN"),
                 new Code(
                     prefix + "HISTORY-IMAGES",
                     Reaction.CONTINUES,
                     "A history can lack states, and show later ones too early, because updates arrive without post-images.",
-                    "Run the `collMod` of the message. With `snapshot: never`, also set `full_document: post_image_when_available`."),
+                    "Run the message's `collMod`. With `snapshot: never`, also set `full_document: post_image_when_available`."),
                 new Code(
                     prefix + "HISTORY-OWNER",
                     Reaction.CONTINUES,
                     "A collection continues the history of a dropped collection whose database is unknown.",
-                    "If the older states belong to another database, stop the pipeline with `millrace stop`, and rename the history table."),
+                    "If that was another database, run `millrace stop`, and rename the history table."),
                 new Code(
                     prefix + "PRIVATE-HISTORY",
                     Reaction.CONTINUES,
                     "A history has states from before a field became private.",
-                    "Run the statement in the message. It deletes these states."),
+                    "To delete them, run the message's statement."),
                 new Code(
                     prefix + "PRIVATE-KEPT",
                     Reaction.CONTINUES,
-                    "A table can have clear values of private fields, because no snapshot has replaced them. Examples are the history of a dropped collection, and its table with `on_drop: keep`.",
-                    "Follow the message: let a snapshot complete, or run the statement that removes the values."),
+                    "A table can have clear values of private fields that no snapshot has replaced, as in the history or kept table of a dropped collection.",
+                    "Let a snapshot complete, or run the message's statement."),
                 new Code(
                     prefix + "PRIVATE-DELETED",
                     Reaction.CONTINUES,
-                    "The collection has private fields, and `soft_deletes` keeps rows that a snapshot cannot write again.",
-                    "If a field became private after rows were deleted, run the statement in the message.")))
+                    "With `soft_deletes`, rows that were deleted before a field became private keep its value.",
+                    "To remove them, run the message's statement.")))
         .toList();
   }
 }

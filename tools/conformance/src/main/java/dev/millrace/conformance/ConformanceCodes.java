@@ -17,9 +17,8 @@ public final class ConformanceCodes implements CodeSection {
         new Code(
             "MR-CONFORMANCE-COMMANDS",
             Reaction.REFUSES,
-            "The server was started without test commands.",
-            "Start every member with `--setParameter enableTestCommands=1`. Never do "
-                + "this in production."),
+            "The server has no test commands.",
+            "Start every member with `--setParameter enableTestCommands=1`, but never in production."),
         new Code(
             "MR-CONFORMANCE-DATABASES",
             Reaction.REFUSES,
@@ -39,6 +38,6 @@ public final class ConformanceCodes implements CodeSection {
             "MR-CONFORMANCE-NOTHING",
             Reaction.REFUSES,
             "No test ran: all were skipped, or `--only` matches none.",
-            "Correct `--only`, or use a deployment that meets the requirements of the skipped tests."));
+            "Correct `--only`, or use a deployment that meets the tests' requirements."));
   }
 }

@@ -18,24 +18,17 @@ public final class AuditCodes implements CodeSection {
         new Code(
             "MR-AUDIT-DIFFERENCE",
             Reaction.CONTINUES,
-            "Rows of the target differ from their documents, although no change of them waits "
-                + "for delivery. Usually another program or a person wrote to the target.",
-            "The web page shows the `_id`s and fields. Find out what wrote to the target. "
-                + "Without `audit.repair`, run `millrace verify PIPELINE --repair -f FILE`. "
-                + "If a repair does not help, follow the message."),
+            "Rows differ from their documents, although no change is waiting. Usually another program or a person wrote to the target.",
+            "The web page shows the `_id`s and fields. Find the writer. Without `audit.repair`, run `millrace verify PIPELINE --repair -f FILE`."),
         new Code(
             "MR-AUDIT-DELETES",
             Reaction.CONTINUES,
-            "A repair would delete more rows of a collection than `audit.max_deletes`, so the "
-                + "audit deletes none of them.",
-            "Check that the source is the right one and has lost no documents. To delete the "
-                + "rows, run `millrace verify PIPELINE --repair -f FILE`; for more than "
-                + "100,000, `millrace snapshot COLLECTION -f FILE`."),
+            "A repair would delete more than `audit.max_deletes` rows of a collection, so the audit deletes none.",
+            "Check that the source is the right one and has lost no documents. To delete the rows, run `millrace verify PIPELINE --repair -f FILE`; for more than 100,000, `millrace snapshot COLLECTION -f FILE`."),
         new Code(
             "MR-AUDIT-FAILED",
             Reaction.CONTINUES,
-            "The audit cannot read a collection or a table, repair a row, or save its progress. "
-                + "It tries again, with growing pauses.",
-            "Follow the code of the error that the message contains."));
+            "The audit cannot read or repair rows, or save its progress. It tries again, with growing pauses.",
+            "Follow the code in the message."));
   }
 }

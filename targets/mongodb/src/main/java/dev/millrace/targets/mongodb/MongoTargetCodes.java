@@ -3,6 +3,7 @@ package dev.millrace.targets.mongodb;
 import dev.millrace.codes.Code;
 import dev.millrace.codes.CodeSection;
 import dev.millrace.codes.Reaction;
+import dev.millrace.codes.sections.SharedExplanation;
 import dev.millrace.internal.advice.Messages;
 import dev.millrace.targets.mongodb.cutover.WayBackStart;
 import dev.millrace.targets.mongodb.state.StateDocument;
@@ -22,59 +23,41 @@ public final class MongoTargetCodes implements CodeSection {
             "MR-MONGODB-UNAVAILABLE",
             Reaction.RETRIES,
             "The target does not answer, is electing a primary, or blocks writes.",
-            "Wait. If it stays, check the servers."),
-        new Code(
-            "MR-MONGODB-CLOSED",
-            Reaction.RETRIES,
-            "The connection to the target was closed during an operation.",
-            "Nothing."),
+            "If it lasts, check the servers."),
+        SharedExplanation.CLOSED.of("MR-MONGODB-CLOSED"),
         new Code(
             "MR-MONGODB-WRITE-CONCERN",
             Reaction.RETRIES,
-            "A majority of the target's members did not confirm a write.",
-            "Check the target's secondaries."),
+            "No majority of the target confirmed a write.",
+            "Check its secondaries."),
         new Code(
             "MR-MONGODB-STATE",
             Reaction.RETRIES,
-            "Another program changed the pipeline's document in the target's `state` "
-                + "collection.",
+            "Another process changed the pipeline's document in the target's collection `state`.",
             "Nothing."),
         new Code(
             "MR-MONGODB-BUSY",
             Reaction.RETRIES,
             "The target is overloaded, or limits the rate of requests.",
             "If it lasts, give the server more capacity."),
-        new Code(
-            "MR-MONGODB-FULL",
-            Reaction.AWAITS_PERSON,
-            "The target has no space left.",
-            "Free or add disk space there."),
-        new Code(
-            "MR-MONGODB-SUSPENDED",
-            Reaction.SNAPSHOTS,
-            "The target rejects all writes to one collection, for example because a "
-                + "view has its name or a privilege is missing. All others continue.",
-            "Do what the message says. Millrace then delivers the missed changes, or takes a new snapshot if they are not enough."),
-        new Code(
-            "MR-MONGODB-GONE",
-            Reaction.SNAPSHOTS,
-            "Another program dropped or created a target collection again.",
-            "Nothing: the snapshot fills the collection again. Only a backup has the documents that it kept after their deletion."),
+        SharedExplanation.FULL.of("MR-MONGODB-FULL"),
+        SharedExplanation.SUSPENDED.of("MR-MONGODB-SUSPENDED"),
+        SharedExplanation.TABLE_GONE.of("MR-MONGODB-GONE"),
         new Code(
             "MR-MONGODB-MOVED",
             Reaction.STOPS,
-            "The pipeline has written collections under their own names, but an entry such as `shop.*: mirror.*` gives them others. Earlier versions ignored such an entry. If the new collections are empty, this is a warning, and a snapshot fills them.",
-            "To keep the old names, remove the entry. To move, drop or rename the collections that have the new names."),
+            "An entry such as `shop.*: mirror.*` gives new names to collections that the pipeline has written under their own. If the new collections are empty, Millrace only warns, and a snapshot fills them.",
+            "To keep the old names, remove the entry. To move, drop or rename the new collections."),
         new Code(
             "MR-MONGODB-RENAME",
             Reaction.CONTINUES,
-            "A renamed collection does not exist in the target (`snapshot: never`).",
-            "Check that the collection with the new name is complete there."),
+            "The target lacks a collection that the source has renamed (`snapshot: never`).",
+            "Check that the one with the new name is complete."),
         new Code(
             "MR-MONGODB-DEFINITION",
             Reaction.CONTINUES,
-            "The target does not get an index, option, view or shard key of the source at present. Documents are still replicated.",
-            "Do what the message says. Millrace tries again each minute. `millrace cutover --dry-run` lists all that differs."),
+            "The target lacks an index, option, view or shard key of the source. Millrace tries again each minute.",
+            "Follow the message. `millrace cutover --dry-run` lists all differences."),
         new Code(
             StateDocument.CUT_OVER,
             Reaction.STOPS,
@@ -91,7 +74,7 @@ public final class MongoTargetCodes implements CodeSection {
             "MR-MONGODB-STANDALONE",
             Reaction.STOPS,
             "The target is not a replica set, so it has no transactions.",
-            "Start it with `--replSet` and run the `rs.initiate(…)` of the message."),
+            "Start it with `--replSet`, and run the message's `rs.initiate(…)`."),
         new Code(
             "MR-MONGODB-ITSELF",
             Reaction.STOPS,
@@ -100,21 +83,14 @@ public final class MongoTargetCodes implements CodeSection {
         new Code(
             "MR-MONGODB-PRIVILEGE",
             Reaction.STOPS_AT_FIRST_START,
-            "The user may not write to the target's database `millrace`.",
-            "Grant `readWrite` on the target databases and on `millrace`. If the pipeline has failed,"
-                + " run `millrace restart`."),
-        new Code(
-            "MR-MONGODB-CREDENTIALS",
-            Reaction.STOPS_AT_FIRST_START,
-            "The target rejects the user name or the password.",
-            "Correct them in `sink.uri`, then run `millrace restart`. While a password is changed,"
-                + " wait."),
+            "The user may not write to the target.",
+            "Grant `readWrite` on the target databases and on `millrace`. If the pipeline has failed, run `millrace restart`."),
+        SharedExplanation.LOGIN.of("MR-MONGODB-CREDENTIALS"),
         new Code(
             "MR-MONGODB-DUPLICATE",
             Reaction.REJECTS,
-            "A unique index in the target rejects a document, because another document has the same "
-                + "value.",
-            "Drop that index or make it not unique."),
+            "A unique index in the target rejects a document.",
+            "Drop the index, or make it not unique."),
         new Code(
             "MR-MONGODB-VALIDATOR",
             Reaction.REJECTS,
@@ -123,14 +99,13 @@ public final class MongoTargetCodes implements CodeSection {
         new Code(
             "MR-MONGODB-MISFIT",
             Reaction.REJECTS,
-            "The target rejects a document for another reason, for example because a geospatial "
-                + "index cannot contain it.",
+            "The target rejects a document for another reason, such as a geospatial index.",
             "Change the index or the document."),
         new Code(
             "MR-MONGODB-MIXED",
             Reaction.STOPS,
-            "Two collections of the source would be written to the same target " + "collection.",
-            "Give them different names with `sink.namespaces`."),
+            "Two collections would be written to one target collection.",
+            "Separate them with `sink.namespaces`."),
         new Code(
             "MR-MONGODB-SHARD-KEY",
             Reaction.AWAITS_PERSON,
@@ -139,25 +114,23 @@ public final class MongoTargetCodes implements CodeSection {
         new Code(
             "MR-MONGODB-VIEW",
             Reaction.AWAITS_PERSON,
-            "The target has a view or a time series collection with the collection's " + "name.",
+            "A view or time series in the target has the collection's name.",
             "Drop it, or set `sink.namespaces`."),
         new Code(
             "MR-MONGODB-MISSING",
             Reaction.SNAPSHOTS,
-            "An update belongs to a document that the target does not have "
-                + "(`full_document: delta`).",
+            "With `full_document: delta`, the target lacks the document of an update.",
             "Set `full_document: lookup`, or start with a snapshot."),
         new Code(
             "MR-MONGODB-PATH",
             Reaction.STOPS,
-            "With `full_document: delta` MongoDB cannot update a field whose name "
-                + "contains a dot or starts with a dollar sign.",
+            "With `full_document: delta`, MongoDB cannot update a field whose name contains `.` or starts with `$`.",
             "Set `full_document: lookup`."),
         new Code(
             "MR-MONGODB-REFUSED",
             Reaction.RETRIES,
-            "The target returned an error; the message has it. Millrace retries an unknown error. It stops if the target refuses a command or an option that it requires.",
-            "Correct that cause. If the pipeline has failed, run `millrace restart`."),
+            "The target returned an error. If it refuses a required command or option, the pipeline stops.",
+            "Correct the cause. If the pipeline has failed, run `millrace restart`."),
         new Code(
             "MR-MONGODB-RELAXED",
             Reaction.CONTINUES,

@@ -3,6 +3,7 @@ package dev.millrace.targets.sqlite;
 import dev.millrace.codes.Code;
 import dev.millrace.codes.CodeSection;
 import dev.millrace.codes.Reaction;
+import dev.millrace.codes.sections.SharedExplanation;
 import dev.millrace.sql.ColumnCodes;
 import java.util.List;
 
@@ -22,58 +23,44 @@ public final class SqliteCodes implements CodeSection {
             Reaction.RETRIES,
             "Another process held the write lock for 10 s.",
             "End its transaction."),
+        SharedExplanation.FULL.of("MR-SQLITE-FULL"),
         new Code(
-            "MR-SQLITE-FULL",
-            Reaction.AWAITS_PERSON,
-            "The disk is full.",
-            "Free space. Millrace continues by itself."),
-        new Code(
-            "MR-SQLITE-IO", Reaction.RETRIES, "The disk reported an error.", "Check the disk."),
-        new Code(
-            "MR-SQLITE-CLOSED",
+            "MR-SQLITE-IO",
             Reaction.RETRIES,
-            "The file was closed during a write.",
-            "Nothing."),
+            "The disk reported an error.",
+            "Check the disk."),
+        SharedExplanation.CLOSED.of("MR-SQLITE-CLOSED"),
         new Code(
             "MR-SQLITE-OPEN",
             Reaction.STOPS_AT_FIRST_START,
-            "The file cannot be opened, or its folder does not exist.",
-            "Create the folder, and give Millrace's user access to it."),
+            "Millrace cannot open the file.",
+            "Create its folder, and give Millrace's user access."),
         new Code(
             "MR-SQLITE-FILE-GONE",
             Reaction.STOPS,
-            "The file, its write-ahead log or its folder was deleted, moved or replaced while the pipeline ran.",
-            "Put the database that you want in its place, or no file for a new snapshot. Then run `millrace restart`."),
+            "The file, its write-ahead log or its folder was deleted, moved or replaced during a run.",
+            "Put the right database there, or none for a new snapshot. Then run `millrace restart`."),
         new Code(
             "MR-SQLITE-FOLDER",
             Reaction.REPORTS,
-            "The folder does not exist, or Millrace's user may not write to the folder "
-                + "or the file.",
-            "Create the folder, and give Millrace's user access to it."),
+            "The folder is missing, or Millrace may not write to it or to the file.",
+            "Create the folder, and give Millrace's user access."),
         new Code(
             "MR-SQLITE-READONLY",
             Reaction.STOPS,
-            "The file may not be written.",
-            "Give Millrace's user write access to the file and to its folder."),
+            "The file is not writable.",
+            "Give Millrace's user write access to it and its folder."),
         new Code(
             "MR-SQLITE-NOT-A-DATABASE",
             Reaction.STOPS,
             "The file is not a SQLite database.",
-            "Name another file in `sink.file`."),
-        new Code(
-            "MR-SQLITE-CORRUPT",
-            Reaction.STOPS,
-            "The file is damaged.",
-            "Restore it from a backup."),
-        new Code(
-            "MR-SQLITE",
-            Reaction.RETRIES,
-            "SQLite returned an error that Millrace does not know. The message has it.",
-            "Correct the cause that SQLite names in the message."),
+            "Correct `sink.file`."),
+        SharedExplanation.CORRUPT.of("MR-SQLITE-CORRUPT"),
+        SharedExplanation.UNKNOWN_ERROR.of("MR-SQLITE"),
         new Code(
             "MR-SQLITE-NO-WAL",
             Reaction.CONTINUES,
-            "The file system does not support the write-ahead log, so readers wait while Millrace writes.",
+            "Readers wait while Millrace writes, because the file system does not support the write-ahead log.",
             "Move the file to a local disk."));
   }
 }
