@@ -242,8 +242,21 @@ final class TapCommand implements Callable<Integer> {
     problems.forEach(problem -> errors.add(file + ": " + problem));
   }
 
-  /** Reads the last state of a state file. Singer targets write one state per line. */
+  /**
+   * Reads the last state of a state file. Singer targets write one state per line. If a job appends
+   * them, an earlier line can be the remains of a killed run, which must not stop all later runs.
+   */
   private static JsonNode lastState(String text) {
+    String lastLine = text.strip().lines().reduce("", (_, next) -> next);
+    try {
+      return JsonMapper.shared().readTree(lastLine);
+    } catch (JacksonException e) {
+      // Either the state has several lines, or the error must name its place in the whole file.
+      return lastValue(text);
+    }
+  }
+
+  private static JsonNode lastValue(String text) {
     // Given the text instead of a parser, readValues would take the elements of a list as states.
     try (JsonParser parser = JsonMapper.shared().createParser(text)) {
       JsonNode last = JsonMapper.shared().createObjectNode();

@@ -19,6 +19,8 @@ import java.util.stream.Collectors;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -165,6 +167,21 @@ class TapCommandTest {
         .contains("cat.json: streams: found nothing")
         .contains("s.json: bookmarks.a: found 1");
     assertThat(ran.out()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"{\"bookmarks\": {\"cut", "Terminated"})
+  void readsTheLastStateAfterADamagedLine(String damaged) throws Exception {
+    // The mistake in the last state shows which one the tap has read, and needs no server.
+    String states =
+        "{\"bookmarks\": {}}\n%s\r\n{\"bookmarks\": {\"last\": 1}}\r\n\n".formatted(damaged);
+    Ran ran =
+        tap(
+            "--config", file("c.json", "{\"host\": \"127.0.0.1\"}"),
+            "--catalog", file("cat.json", "{\"streams\": []}"),
+            "--state", file("s.json", states));
+
+    assertThat(ran.err()).contains("s.json: bookmarks.last: found 1");
   }
 
   @Test
