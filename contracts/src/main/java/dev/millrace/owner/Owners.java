@@ -282,6 +282,18 @@ public final class Owners {
         .toList();
   }
 
+  /** Whether another pipeline writes the collection to a table other than this pipeline's. */
+  boolean hasOtherTableFor(Writer other, Namespace collection) {
+    String table = store.tableOf(collection);
+    return claims.entrySet().stream()
+        .filter(it -> !it.getKey().equals(table))
+        .map(Map.Entry::getValue)
+        .anyMatch(it ->
+            it.includes(other.pipeline())
+                && it.collection().equals(collection)
+                && it.state() != Claim.State.LEFT);
+  }
+
   /** Whether another pipeline with private fields can have the {@link FirstClaim} on a table. */
   public boolean hasPrivateNeighbour() {
     return neighbours().stream().anyMatch(it -> !it.details().collections().isEmpty());

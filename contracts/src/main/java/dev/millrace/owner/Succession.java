@@ -171,6 +171,7 @@ public final class Succession {
   /** Finds a pipeline of the same source that has written both tables up to the rename's time. */
   Optional<Writer> delivererOf(TableStep.Rename step) {
     return owners.neighbours().stream()
+        .filter(other -> !owners.hasOtherTableFor(other, step.to()))
         .filter(other ->
             store.checkpointOf(other.pipeline()).filter(it -> hasDelivered(it, step)).isPresent())
         .filter(this::isSameSource)

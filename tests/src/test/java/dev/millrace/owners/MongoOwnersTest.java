@@ -2,6 +2,7 @@ package dev.millrace.owners;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.mongodb.MongoNamespace;
 import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Indexes;
@@ -55,6 +56,28 @@ class MongoOwnersTest extends OwnerCases {
       other.awaitRows("signups", 2);
     } finally {
       masked.drop();
+    }
+  }
+
+  @Test
+  void aRenameThatACopyUnderOtherNamesHasAppliedIsNoRepetition() throws IOException {
+    MongoDatabase second = Lab.mongo().client().getDatabase(database + "_second");
+    try (Neighbour other =
+        new Neighbour(
+            folder,
+            "{name: other, source: {uri: '%s'}, sink: {%s}, snapshot: never}"
+                .formatted(
+                    Lab.mongo().uri(database), sink().replace(copy.getName(), second.getName())))) {
+      other.start();
+      Neighbour late = streaming("late").start();
+      insert(production, "upload", 0, 3);
+      late.awaitRows("upload", 3).close();
+      production.getCollection("upload").renameCollection(new MongoNamespace(database, "orders"));
+      other.awaitRows("orders", 3);
+
+      late.start().awaitRows("orders", 3);
+    } finally {
+      second.drop();
     }
   }
 
