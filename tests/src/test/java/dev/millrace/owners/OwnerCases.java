@@ -317,4 +317,17 @@ abstract class OwnerCases {
                 || !green.keys("users").isEmpty());
     assertThat(green.keys("orders")).hasSize(3);
   }
+
+  @Test
+  void aSuccessorRepeatsTheRenameOfACollectionThatItHasFilledItself() throws IOException {
+    Neighbour blue = streaming("blue").start();
+    Neighbour green = streaming("green").start();
+    green.close();
+    insert(production, "upload", 0, 3);
+    production.getCollection("upload").renameCollection(new MongoNamespace(database, "orders"));
+    blue.awaitRows("orders", 3).close();
+    insert(production, "orders", 3, 4);
+
+    green.start().awaitRows("orders", 4);
+  }
 }

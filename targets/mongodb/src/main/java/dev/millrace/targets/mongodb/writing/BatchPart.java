@@ -8,12 +8,15 @@ import dev.millrace.owner.TableGuard;
 import dev.millrace.table.Row;
 import dev.millrace.table.TableStep;
 import dev.millrace.targets.mongodb.client.DocumentEdit;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
@@ -27,6 +30,10 @@ import org.jspecify.annotations.Nullable;
 public final class BatchPart {
   private final Map<Namespace, Map<String, DocumentEdit>> edits = new LinkedHashMap<>();
   private final Map<Namespace, BsonDocument> created = new HashMap<>();
+
+  /** The collections that the source has created without documents. */
+  private final Set<Namespace> begunEmpty = new HashSet<>();
+
   private @Nullable CommitPoint commit;
   private @Nullable TableStep step;
   private @Nullable Position through;
@@ -56,6 +63,10 @@ public final class BatchPart {
     return created;
   }
 
+  void beginsEmpty(Namespace namespace) {
+    begunEmpty.add(namespace);
+  }
+
   void committed(CommitPoint point) {
     commit = point;
   }
@@ -72,15 +83,18 @@ public final class BatchPart {
   void restrictTo(TableGuard guard, Checkpoint checkpoint) {
     Map<Namespace, Map<String, Row>> edited = new HashMap<>();
     edits.keySet().forEach(it -> edited.put(it, Map.of()));
-    List<TableStep> wanted =
-        Stream.of(new TableStep.Rows(edited, Map.of(), false), step)
-            .filter(Objects::nonNull)
-            .toList();
+    List<TableStep> wanted = new ArrayList<>();
+    // The guard lets a pipeline repeat a rename only if it has seen all of the collection's changes.
+    begunEmpty.forEach(it -> wanted.add(new TableStep.Create(it)));
+    wanted.add(new TableStep.Rows(edited, Map.of(), false));
+    if (step != null) {
+      wanted.add(step);
+    }
     step = null;
     for (TableStep admitted : guard.admit(wanted, checkpoint)) {
       if (admitted instanceof TableStep.Rows rows) {
         edits.keySet().retainAll(rows.byNamespace().keySet());
-      } else {
+      } else if (!(admitted instanceof TableStep.Create)) {
         // Only the last step counts. The guard drops a seized table before its snapshot because of
         // row versions. Documents have none, so the collection keeps its indexes and shard key.
         step = admitted;

@@ -80,6 +80,9 @@ public final class MongoBatch extends CountingParcel {
       case Change.Patch patch -> patch(patch);
       case Change.Created created -> {
         parts.getLast().in(created.namespace());
+        if (created.contents() == Change.Created.Contents.EMPTY) {
+          parts.getLast().beginsEmpty(created.namespace());
+        }
         options(created).ifPresent(it -> parts.getLast().created().put(created.namespace(), it));
         yield 0;
       }
