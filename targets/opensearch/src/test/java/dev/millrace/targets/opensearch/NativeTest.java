@@ -193,11 +193,11 @@ class NativeTest extends SearchFixture {
   void countsAnAddressThatItsKeywordLacksUntilARebuildHasRoomForIt() {
     String[] documents = {
       "{_id: 1, url: 'a', text: '%s'}".formatted(PROSE),
-      "{_id: 2, url: '%s', text: '%s'}".formatted(ADDRESS.repeat(30), PROSE.repeat(30)),
+      "{_id: 2, url: 'c', text: '%s'}".formatted(PROSE.repeat(30)),
       "{_id: 3, url: 'b', text: '%s'}".formatted(ADDRESS)
     };
     Stream.of(documents).forEach(this::insert);
-    assertThat(named()).isEqualTo(Map.of("url", 1L, "text", 1L));
+    assertThat(named()).isEqualTo(Map.of("text", 1L));
 
     assertThat(rebuild(false, documents))
         .singleElement()
@@ -205,7 +205,14 @@ class NativeTest extends SearchFixture {
         .matches("field text .*256.*8191.*");
 
     assertThat(findExactly("text", ADDRESS)).containsExactly("3");
-    assertThat(named()).containsOnlyKeys("url");
+    assertThat(named()).isEmpty();
+  }
+
+  @Test
+  void countsNoTextThatIsTooLongForEveryKeyword() {
+    insert("{_id: 1, image: '%s'}".formatted("iVBORw0KGgo/".repeat(700)));
+
+    assertThat(named()).isEmpty();
   }
 
   private List<String> findExactly(String field, String text) {

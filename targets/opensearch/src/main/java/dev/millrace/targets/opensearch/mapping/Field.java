@@ -232,12 +232,14 @@ final class Field {
   }
 
   /**
-   * Whether the value is no prose, and too long for the {@code NAME.keyword} of Millrace's field.
+   * Whether the value is no prose, and only a longer {@code NAME.keyword} of Millrace's field would
+   * hold it. No keyword holds a text such as an image in Base64, so a warning would have no cure.
    */
   boolean escapesExactSearch(Value value) {
     return isOwn
         && value instanceof Value.Text(String text)
         && text.length() > FieldType.SHORT_KEYWORD_CHARACTERS
+        && text.length() <= FieldType.MAX_TERM_CHARACTERS
         && type.equals("text")
         && text.length() > definition.path("fields").path("keyword").path("ignore_above").asInt()
         && !Prose.isLong(text);
