@@ -33,6 +33,8 @@ public record Reason(Kind kind, String encoded) {
     REPLACED("it is replaced, "),
     /** A view that the user has not asked for. Earlier releases have stored the second tag. */
     VIEW("a view; ", "a view, "),
+    /** A view that the user has listed among the collections. */
+    NAMED_VIEW("a view and no collection: "),
     /** The settings name a collection that does not exist. */
     ABSENT("does not exist yet: "),
     /** Anything else, such as the error of a server or a plugin. It must be the last kind. */

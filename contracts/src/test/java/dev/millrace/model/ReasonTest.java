@@ -23,7 +23,7 @@ class ReasonTest {
           table logs rejects the value MR-SWEEP-REFUSED: x | OTHER | OTHER
           MR-FILTER-HELD: the changed filter would DELETE every row | FILTER_HELD | FILTER_HELD
           a view; to copy it, name it in --views | VIEW | VIEW
-          a view and no collection: instead, name it | OTHER | OTHER
+          a view and no collection: instead, name it | NAMED_VIEW | NAMED_VIEW
           does not exist yet: Millrace replicates it from its first document | ABSENT | ABSENT
           """)
   void readsAndWritesStoredTexts(String stored, Reason.Kind kind, Reason.Kind root) {

@@ -238,6 +238,16 @@ class DefaultDefinitionsTest {
   }
 
   @Test
+  void aViewAmongTheNamedCollectionsIsNotCalledLeftOut() {
+    move.inSource(USERS, TEAM);
+
+    Relay relay = run("shop", "collections: [users, team],");
+
+    await().until(() -> options(move.target).containsKey("team"));
+    assertThat(relay.said()).doesNotContain("MR-SOURCE-NO-STREAM");
+  }
+
+  @Test
   void aPipelineWithoutSnapshotsReportsTheViewThatItDoesNotCopy() {
     Relay relay = start("shop", "", "snapshot: never");
     relay.awaitSaid("running term");

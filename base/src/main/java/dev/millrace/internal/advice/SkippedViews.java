@@ -14,7 +14,7 @@ public final class SkippedViews {
   public static final Reason REASON = Reason.Kind.VIEW.with("to copy it, " + CURE);
 
   /** The reason for skipping a view that the user has listed in {@code collections}. */
-  public static final String MISTAKEN = "a view and no collection: instead, " + CURE;
+  public static final Reason MISTAKEN = Reason.Kind.NAMED_VIEW.with("instead, " + CURE);
 
   private SkippedViews() {}
 

@@ -109,7 +109,8 @@ public final class SnapshotLog {
           } else if (entry instanceof Entry.NotCopyable(Reason reason)
               && reason.is(Reason.Kind.VIEW)) {
             views.add(name);
-          } else if (entry instanceof Entry.NotCopyable(Reason reason)) {
+          } else if (entry instanceof Entry.NotCopyable(Reason reason)
+              && !(reason.is(Reason.Kind.NAMED_VIEW) && context.sink().copiesViews())) {
             Warning.of(
                     "MR-SOURCE-NO-STREAM",
                     "pipeline {} leaves out {collection} ({})",

@@ -239,7 +239,8 @@ public final class ScanCatalog {
     }
     return new Entry.NotCopyable(
         isNamed
-            ? Reason.other(SkippedViews.MISTAKEN + ". To scan it as a collection, " + ASK_FOR_IT)
+            ? Reason.Kind.NAMED_VIEW.with(
+                "instead, " + SkippedViews.CURE + ". To scan it as a collection, " + ASK_FOR_IT)
             : SkippedViews.REASON);
   }
 
