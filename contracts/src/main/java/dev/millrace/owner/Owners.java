@@ -303,6 +303,11 @@ public final class Owners {
     return writers.getOrDefault(pipeline, Writer.named(pipeline));
   }
 
+  /** Whether any table has this pipeline among its owners. */
+  public boolean hasOwn() {
+    return claims.values().stream().anyMatch(it -> it.includes(store.pipeline()));
+  }
+
   /** Whether any table has another pipeline among its owners. */
   public boolean hasOthers() {
     return claims.values().stream().anyMatch(it -> !it.othersThan(store.pipeline()).isEmpty());

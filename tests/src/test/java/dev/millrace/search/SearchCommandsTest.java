@@ -200,6 +200,25 @@ class SearchCommandsTest {
         .isEqualTo(beganInSource ? 1 : 0);
   }
 
+  @Test
+  void reportsTheChangesThatALostPositionSkips() throws Exception {
+    try (Relay first = runFile("", "snapshot: never")) {
+      first.awaitState("running");
+      products.insertOne(new Document("_id", -1));
+      Awaitility.await()
+          .ignoreException(UncheckedIOException.class)
+          .until(() -> search.ids("products").contains("-1"));
+      first.terminate();
+      assertThat(first.said()).doesNotContain("MR-STATE-MISSING");
+    }
+    search.call("DELETE ~millrace_state");
+
+    try (Relay second = runFile("", "snapshot: never")) {
+      second.awaitState("running");
+      assertThat(second.said()).contains("MR-STATE-MISSING");
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void removeFindsThePositionInTheSourceOfAPipelineThatTheFileNoLongerHas(boolean isInTargetToo)

@@ -121,6 +121,14 @@ public final class EngineCodes implements CodeSection {
             "Another program deleted the resume position, and Millrace stored it again.",
             "Nothing."),
         new Code(
+            "MR-STATE-MISSING",
+            Reaction.CONTINUES,
+            "A pipeline with `snapshot: never` has written the target before, but has no resume "
+                + "position, as after `millrace_state` was deleted. It begins at the present, so "
+                + "the target lacks the changes since its last run.",
+            "Set `snapshot: initial` and restart. Or stop the pipeline, and run "
+                + "`millrace position set --time TIME` with a time before its last run ended."),
+        new Code(
             "MR-STATE-BEHIND",
             Reaction.CONTINUES,
             "The checkpoint store is older than the target, as after a restore. Millrace resumes from the target's position.",
