@@ -308,6 +308,11 @@ public final class Owners {
     return claims.values().stream().anyMatch(it -> it.includes(store.pipeline()));
   }
 
+  /** Whether {@code millrace remove} has deleted this pipeline's records since its last run. */
+  public boolean wasRemoved() {
+    return writer(store.pipeline()).details().isRemoved();
+  }
+
   /** Whether any table has another pipeline among its owners. */
   public boolean hasOthers() {
     return claims.values().stream().anyMatch(it -> !it.othersThan(store.pipeline()).isEmpty());

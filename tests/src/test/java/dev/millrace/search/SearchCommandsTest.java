@@ -201,7 +201,36 @@ class SearchCommandsTest {
   }
 
   @Test
-  void reportsTheChangesThatALostPositionSkips() throws Exception {
+  void aLostPositionSkipsChangesOnlyWithConsent() throws Exception {
+    deliverOneInsertWithoutSnapshots();
+    search.call("DELETE ~millrace_state");
+
+    // The refused start leaves a term, which must not make the next start look like a first one.
+    for (int starts = 0; starts < 2; starts++) {
+      try (Relay refused = runFile("", "snapshot: never")) {
+        refused.awaitState("stopped");
+        assertThat(refused.said()).contains("MR-SINK-RESET");
+      }
+    }
+
+    succeed("position", "set", "--now");
+    try (Relay accepted = runFile("", "snapshot: never")) {
+      accepted.awaitState("running");
+    }
+  }
+
+  @Test
+  void aRemovedPipelineStartsAgainAndNamesTheChangesThatItSkips() throws Exception {
+    deliverOneInsertWithoutSnapshots();
+    succeed("remove", database, "--yes");
+
+    try (Relay second = runFile("", "snapshot: never")) {
+      second.awaitState("running");
+      assertThat(second.said()).contains("MR-STATE-MISSING");
+    }
+  }
+
+  private void deliverOneInsertWithoutSnapshots() throws IOException {
     try (Relay first = runFile("", "snapshot: never")) {
       first.awaitState("running");
       products.insertOne(new Document("_id", -1));
@@ -211,11 +240,15 @@ class SearchCommandsTest {
       first.terminate();
       assertThat(first.said()).doesNotContain("MR-STATE-MISSING");
     }
-    search.call("DELETE ~millrace_state");
+  }
 
-    try (Relay second = runFile("", "snapshot: never")) {
-      second.awaitState("running");
-      assertThat(second.said()).contains("MR-STATE-MISSING");
+  private void succeed(String command, String... options) {
+    String[] arguments =
+        Stream.concat(Stream.of(options), Stream.of("-f", folder.resolve("millrace.yaml").toString()))
+            .toArray(String[]::new);
+    try (Relay process = new Relay(folder, command + "_", Map.of(), command, arguments)) {
+      process.start();
+      assertThat(process.awaitExit()).as(process::said).isZero();
     }
   }
 

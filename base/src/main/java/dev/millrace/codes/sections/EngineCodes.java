@@ -123,11 +123,8 @@ public final class EngineCodes implements CodeSection {
         new Code(
             "MR-STATE-MISSING",
             Reaction.CONTINUES,
-            "A pipeline with `snapshot: never` has written the target before, but has no resume "
-                + "position, as after `millrace_state` was deleted. It begins at the present, so "
-                + "the target lacks the changes since its last run.",
-            "Set `snapshot: initial` and restart. Or stop the pipeline, and run "
-                + "`millrace position set --time TIME` with a time before its last run ended."),
+            "A pipeline with `snapshot: never` has run before, but was removed, or its separate checkpoint store is empty. The target lacks the changes since its last run.",
+            "Set `snapshot: initial`, or use `millrace position set --time`."),
         new Code(
             "MR-STATE-BEHIND",
             Reaction.CONTINUES,

@@ -6,7 +6,6 @@ import dev.millrace.checkpoint.internal.scope.StoredScope;
 import dev.millrace.engine.PipelinePlan;
 import dev.millrace.engine.pipeline.StartFacts.History;
 import dev.millrace.ha.Leadership.Lead;
-import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
@@ -15,7 +14,6 @@ import dev.millrace.owner.Ownership;
 import dev.millrace.sink.Sink;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
-import dev.millrace.source.StartFrom;
 import dev.millrace.source.SourceOpener.Connecting;
 import dev.millrace.source.internal.exact.DocumentTimes;
 import java.util.Optional;
@@ -77,8 +75,7 @@ public record PipelineStart(
             throw new MillraceException(it, null);
           });
       OpenedSource source = OpenedSource.open(plan, connecting, target, beginning, resources);
-      StartOwners.Settlement settled = target.owners().settle(source);
-      warnIfPositionIsMissing(plan, target, settled);
+      StartOwners.Settlement settled = target.owners().settle(source, target.store());
       FirstCheckpoint first = FirstCheckpoint.decideAndSave(plan, target, source, settled, metrics);
       Optional<Ownership> ownership =
           target.owners().takeTables(settled, first.checkpoint().copy());
@@ -96,26 +93,6 @@ public record PipelineStart(
           first.checkpoint(),
           first.documentTimes(),
           ownership);
-    }
-  }
-
-  /**
-   * A pipeline takes tables only after its first checkpoint, so its own tables show that it had a
-   * position. Only a snapshot would bring the changes since then.
-   */
-  private static void warnIfPositionIsMissing(
-      PipelinePlan plan, FencedTarget target, StartOwners.Settlement settled) {
-    if (target.stored().isEmpty()
-        && !plan.copy().isOn()
-        && plan.startFrom() instanceof StartFrom.Now
-        && settled.ownership().filter(it -> it.owners().hasOwn()).isPresent()) {
-      Warning.of(
-              "MR-STATE-MISSING",
-              "the target will lack the changes since the last run of pipeline {}, because its resume position is missing and it takes no snapshot",
-              plan.name())
-          .advice(
-              "Set `snapshot: initial` and restart. Or stop the pipeline, and run `millrace position set --time TIME` with a time before that run ended")
-          .log(PipelineStart.class);
     }
   }
 

@@ -178,16 +178,16 @@ final class StartOwners {
    * Registers the pipeline in the fenced target, and schedules the snapshots that owners cause. A
    * sink with {@link Seizing} already takes over its rows here.
    */
-  Settlement settle(OpenedSource source) {
+  Settlement settle(OpenedSource source, CheckpointStore positions) {
     Optional<OwnerStore> store = parts.owning().map(Owning::owners);
     Settlement ofTables =
         store.isPresent()
-            ? settleTables(register(store.get(), source), source.progress())
+            ? settleTables(register(store.get(), source, positions), source.progress())
             : new Settlement(source.progress(), overwrite, Optional.empty(), Seizure.NONE);
     return seizeRows(ofTables, source.reader());
   }
 
-  private Ownership register(OwnerStore store, OpenedSource source) {
+  private Ownership register(OwnerStore store, OpenedSource source, CheckpointStore positions) {
     CopyState.Edits edits = source.progress().edits();
     Optional<Checkpoint> stored = source.history().stored();
     Origin origin = plan.source().origin(edits);
@@ -207,6 +207,9 @@ final class StartOwners {
     }
     if (!overwrites()) {
       Namesakes.refuseLooserRules(store, ownership.owners(), self, origin.follows());
+    }
+    if (stored.isEmpty()) {
+      MissingPosition.check(plan, positions, ownership.owners());
     }
     ownership.register();
     return ownership;
