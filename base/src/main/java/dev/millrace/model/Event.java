@@ -1,5 +1,6 @@
 package dev.millrace.model;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.bson.BsonTimestamp;
@@ -17,6 +18,8 @@ import org.bson.RawBsonDocument;
  * @param clusterTime the event's 64-bit cluster time: seconds, then increment
  * @param inTransaction whether the event is part of a transaction. On each shard, the events of a
  *     transaction share one cluster time.
+ * @param removedKeyFields the fields of the shard key that {@code raw} lacks because they are
+ *     private. The token still contains their values.
  */
 public record Event(
     RawValue raw,
@@ -24,7 +27,19 @@ public record Event(
     Namespace namespace,
     RawValue token,
     long clusterTime,
-    boolean inTransaction) {
+    boolean inTransaction,
+    List<String> removedKeyFields) {
+
+  /** Creates an event whose document key is complete. */
+  public Event(
+      RawValue raw,
+      Operation operation,
+      Namespace namespace,
+      RawValue token,
+      long clusterTime,
+      boolean inTransaction) {
+    this(raw, operation, namespace, token, clusterTime, inTransaction, List.of());
+  }
 
   /** Returns the resume position just after this event. Each call decodes the token. */
   public Position position() {

@@ -278,7 +278,7 @@ public final class Wiring {
     Predicate<Namespace> needsEveryChange = name -> keepsEachChange || target.keepsHistoryOf(name);
     return hasViews(pipeline)
         ? views(pipeline, false).holds(needsEveryChange)
-        : collections(pipeline).holds(needsEveryChange);
+        : collections(pipeline).holds(needsEveryChange, !target.has(MIRRORS_DOCUMENTS));
   }
 
   static boolean hasViews(PipelineConfig pipeline) {

@@ -33,6 +33,7 @@ import dev.millrace.source.mongo.fields.RowSample;
 import dev.millrace.source.mongo.fields.SourceFields;
 import dev.millrace.source.mongo.fields.SourceSamples;
 import dev.millrace.source.mongo.fields.UnknownFields;
+import dev.millrace.source.mongo.holds.Bypass;
 import dev.millrace.source.mongo.holds.PrivacyHolds;
 import dev.millrace.source.mongo.options.MongoSourceOptions;
 import dev.millrace.source.mongo.scan.ScannedServer;
@@ -289,7 +290,7 @@ public final class ViewOpener implements SourceOpener {
 
   /** As {@link ScanningOpener#holds}. */
   public Holds holds(Predicate<Namespace> needsEveryChange) {
-    return new PrivacyHolds(options, this::sampling, needsEveryChange, System::nanoTime);
+    return new PrivacyHolds(options, Bypass.NONE, this::sampling, needsEveryChange, System::nanoTime);
   }
 
   private <T> T sampling(CopyState.Edits edits, Function<SourceSamples, T> question) {

@@ -105,11 +105,6 @@ public final class SourceCodes implements CodeSection {
             "The settings hide fewer fields of a renamed collection under its new name. Its rows stay, and Millrace holds it back before it would deliver such a field.",
             ADVICE_AFTER_RENAME + " Or add the new name to `source.exclude`."),
         new Code(
-            "MR-PRIVATE-SHARD-KEY",
-            Reaction.CONTINUES,
-            "A private field is part of a shard key, so resume tokens contain its values as hexadecimal text. Change events in NATS, Kafka and stdout contain these tokens, and the stored resume position can be one.",
-            "If their readers must not see the values, add the collection to `source.exclude`, or shard it by another key."),
-        new Code(
             "MR-PRIVATE-MISSING",
             Reaction.STOPS,
             "A file continues a `copy`, but lacks a field of its `--mask`, `--hash` or `--omit`. A snapshot would deliver the hidden values.",

@@ -160,9 +160,17 @@ final class HeldCollections {
     List.copyOf(holds.held().keySet()).stream()
         .filter(it -> !listing.collections().containsKey(it))
         .forEach(holds::release);
-    if (holds.dependOnNames() && context.watermarks().isScanPipeline()) {
+    if (context.watermarks().isScanPipeline()) {
       Map<Namespace, UUID> now = listing.uuids();
-      follow(formerNames.afterListing(scanned, now));
+      // A redefined view has another UUID, and may read other collections.
+      scanned.forEach((name, uuid) -> {
+        if (!uuid.equals(now.get(name))) {
+          holds.release(name);
+        }
+      });
+      if (holds.dependOnNames()) {
+        follow(formerNames.afterListing(scanned, now));
+      }
       scanned = now;
     }
   }

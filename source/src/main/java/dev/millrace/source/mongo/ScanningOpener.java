@@ -26,6 +26,7 @@ import dev.millrace.source.mongo.connection.ServerFacts;
 import dev.millrace.source.mongo.fields.SourceFields;
 import dev.millrace.source.mongo.fields.SourceSamples;
 import dev.millrace.source.mongo.fields.UnknownFields;
+import dev.millrace.source.mongo.holds.Bypass;
 import dev.millrace.source.mongo.holds.PrivacyHolds;
 import dev.millrace.source.mongo.options.MongoSourceOptions;
 import dev.millrace.source.mongo.scan.EmptyStream;
@@ -135,9 +136,15 @@ public final class ScanningOpener implements SourceOpener {
     return sampling(edits, it -> new UnknownFields(fields, it.all(), System::nanoTime).findings());
   }
 
-  /** Creates the holds of a pipeline that reads from this source. */
-  public Holds holds(Predicate<Namespace> needsEveryChange) {
-    return new PrivacyHolds(options, this::sampling, needsEveryChange, System::nanoTime);
+  /**
+   * Creates the holds of a pipeline that reads from this source.
+   *
+   * @param publishesEvents whether the target's readers get change events with their resume tokens
+   */
+  public Holds holds(Predicate<Namespace> needsEveryChange, boolean publishesEvents) {
+    Bypass ofStream = publishesEvents ? Bypass.RESUME_TOKENS : Bypass.NONE;
+    Bypass bypass = scanning.when() == When.ALWAYS ? Bypass.SCANNED_VIEWS : ofStream;
+    return new PrivacyHolds(options, bypass, this::sampling, needsEveryChange, System::nanoTime);
   }
 
   private <T> T sampling(CopyState.Edits edits, Function<SourceSamples, T> question) {

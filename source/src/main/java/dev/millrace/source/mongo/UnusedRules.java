@@ -1,26 +1,32 @@
 package dev.millrace.source.mongo;
 
+import com.mongodb.MongoExecutionTimeoutException;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.model.Aggregates;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Sorts;
+import com.mongodb.connection.ClusterType;
 import dev.millrace.codes.sections.SourceCodes;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Finding;
 import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Nearest;
+import dev.millrace.model.RawValue;
 import dev.millrace.source.PrivateFields.Field;
 import dev.millrace.source.Subset;
 import dev.millrace.source.internal.fields.NamedField;
 import dev.millrace.source.mongo.connection.MongoRefusals;
 import dev.millrace.source.mongo.fields.CollectionSample;
 import dev.millrace.source.mongo.fields.FieldSample;
+import dev.millrace.source.mongo.fields.RowSample;
+import dev.millrace.source.mongo.fields.ScannedView;
 import dev.millrace.source.mongo.fields.SourceSamples;
 import dev.millrace.source.mongo.lookup.PositionCollections;
 import dev.millrace.source.mongo.options.MongoSourceOptions;
 import dev.millrace.source.mongo.options.Scope;
 import dev.millrace.source.mongo.protocol.DocumentReads;
+import dev.millrace.source.mongo.scan.ViewInputs;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -28,11 +34,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.bson.BsonDocument;
+import org.bson.RawBsonDocument;
 import org.bson.conversions.Bson;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +51,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class UnusedRules {
   private static final int SAMPLED_DOCUMENTS = 1_000;
+  private static final int SAMPLED_ROWS = 100;
+  private static final int SAMPLE_SECONDS = 5;
   private static final Bson NEWEST_FIRST = Sorts.descending("_id");
   private static final Bson OLDEST_FIRST = Sorts.ascending("_id");
 
@@ -220,7 +231,60 @@ public final class UnusedRules {
     Map<Namespace, FieldSample> collections =
         ifAllowed(() -> existing().stream().filter(scope::includes)).stream()
             .collect(Collectors.toMap(it -> it, it -> new CollectionSample(reads, it)));
-    return new SourceSamples(collections, Map.of(), Set::of, () -> ifAllowed(() -> all().stream()));
+    return new SourceSamples(
+        collections,
+        Map.of(),
+        Set::of,
+        () -> ifAllowed(() -> all().stream()),
+        this::shardKey,
+        this::scannedView);
+  }
+
+  private Set<String> shardKey(Namespace name) {
+    ClusterType type = client.getClusterDescription().getType();
+    if (type != ClusterType.SHARDED && type != ClusterType.LOAD_BALANCED) {
+      return Set.of();
+    }
+    return MongoRefusals.preferred(
+            "reads of config.collections",
+            "it notices a private field in a shard key only at the collection's first change",
+            () ->
+                client
+                    .getDatabase("config")
+                    .getCollection("collections", BsonDocument.class)
+                    .find(Filters.eq(name.toString()))
+                    .first())
+        .map(it -> it.getDocument("key", new BsonDocument()).keySet())
+        .orElse(Set.of());
+  }
+
+  private Optional<ScannedView> scannedView(Namespace name) {
+    if (!hasViews || !scope.named().contains(name)) {
+      return Optional.empty();
+    }
+    return MongoRefusals.unlessRefused(
+            "listCollections in " + name.database(),
+            "a scan leaves out that database",
+            () -> ViewInputs.of(client, name, subset).orElse(null))
+        .map(inputs -> new ScannedView(inputs, new RowSample(() -> firstRows(name))));
+  }
+
+  /** The search visits every path, for which a {@link CollectionSample} would run the view again. */
+  private List<RawValue> firstRows(Namespace view) {
+    try {
+      return ifAllowed(() ->
+          reads
+              .database(view.database())
+              .getCollection(view.collection(), RawBsonDocument.class)
+              .find()
+              .limit(SAMPLED_ROWS)
+              .maxTime(SAMPLE_SECONDS, TimeUnit.SECONDS)
+              .map(it -> RawValue.of(it))
+              .into(new ArrayList<>())
+              .stream());
+    } catch (MongoExecutionTimeoutException e) {
+      return List.of();
+    }
   }
 
   /** The collections, views and time series, also in the databases that the pipeline leaves out. */

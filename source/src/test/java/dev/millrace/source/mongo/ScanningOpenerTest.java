@@ -8,6 +8,7 @@ import com.mongodb.ConnectionString;
 import com.mongodb.client.MongoDatabase;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.MongoServers;
+import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
@@ -19,6 +20,7 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.model.Position;
+import dev.millrace.model.RawValue;
 import dev.millrace.model.Term;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Chunk;
@@ -186,6 +188,50 @@ class ScanningOpenerTest {
       Outcome found = source.find(new CopySource.Wanted(named("users"), ids, 0, false, false));
       assertThat(documents((Outcome.Rows) found)).containsExactly(first);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          users  | {$match: {}}                                        |                   | true
+          users  | {$group: {_id: 1, all: {$push: '$$ROOT'}}}          |                   | true
+          orders | {$lookup: {from: 'users', pipeline: [], as: 'all'}} |                   | true
+          orders | {$lookup: {from: 'users', pipeline: [], as: 'all'}} | {'all.secret': 0} | false
+          users  | {$match: {}}                                        | {name: 0}         | true
+          users  | {$match: {}}                                        | {secret: 0}       | false
+          users  | {$match: {}}                                        | {secret: 1}       | false
+          users  | {$unset: 'secret'}                                  |                   | false
+          orders | {$set: {secret: 1}}                                 |                   | false
+          """)
+  void holdsAViewThatShowsWhatTheProjectionOfItsCollectionLeavesOut(
+      String on, String stage, @Nullable String ownProjection, boolean isHeld) {
+    insert("users", "{_id: 1, name: 'Ada', secret: 'x'}");
+    insert("orders", "{_id: 2}");
+    database.createView("view", on, stages(stage));
+    collections = List.of("users", "view");
+    List<Subset.Rule> rules = new ArrayList<>(List.of(projection("users", "{secret: 0}")));
+    if (ownProjection != null) {
+      rules.add(projection("view", ownProjection));
+    }
+    subset = new Subset(new BsonDocument(), new BsonDocument(), rules);
+    ScanningOpener opener = opener(When.ALWAYS);
+
+    assertThat(opener.holds(_ -> false, false).predict(Optional.empty())).hasSize(isHeld ? 1 : 0);
+    try (CopySource source = opener.copying(NO_EDITS)) {
+      BsonDocument row = readAll(source, "view", 9).getFirst();
+      Change.Renewed change =
+          new Change.Renewed(new Namespace(name, "view"), RawValue.of(row.get("_id")), RawValue.of(row), 0);
+      assertThat(opener.holds(_ -> false, false).inspect(change, Set.of(), NO_EDITS).isPresent())
+          .isEqualTo(isHeld);
+    }
+  }
+
+  private Subset.Rule projection(String collection, String json) {
+    return new Subset.Rule(
+        name + "." + collection, new Subset(new BsonDocument(), BsonDocument.parse(json)));
   }
 
   @ParameterizedTest

@@ -115,6 +115,32 @@ sealed interface Doubt {
     }
   }
 
+  /** The settings hide a field in documents, but the events have it as part of the shard key. */
+  record InShardKey(List<String> path) implements Doubt {
+    @Override
+    public Explanation explain(String collection, List<String> field) {
+      return new Explanation(
+          "the hidden field %s is part of its shard key, which is readable in the resume token of each change event"
+              .formatted(String.join(".", path)),
+          "add %s to `source.exclude`, or shard it by another key".formatted(collection),
+          collection);
+    }
+  }
+
+  /** A scanned view reads a collection whose projection leaves the field out. */
+  record LeftOutOfInput(String input, List<String> path) implements Doubt {
+    @Override
+    public Explanation explain(String collection, List<String> field) {
+      String shown = MissingValues.shown(String.join(".", field)).replaceAll("\\p{C}", "?");
+      return new Explanation(
+          "the view shows the field %s, although the projection of %s leaves out %s"
+              .formatted(shown, input, String.join(".", path)),
+          "add `%s: 0` to the projection of %s in `source.per_collection`"
+              .formatted(shown, collection),
+          collection);
+    }
+  }
+
   /** The collection's own projection replaces a wider one, which leaves the field out. */
   record CancelledProjection(List<String> path) implements Doubt {
     @Override

@@ -181,6 +181,13 @@ final class FieldTree {
       for (Doubt doubt : doubts) {
         if (doubt instanceof Doubt.MisspeltField(Doubt.FieldRule rule)) {
           leadsFurther |= compare(doubt, rule);
+        } else if (doubt instanceof Doubt.LeftOutOfInput) {
+          // A view can nest the documents that it reads at any depth, as $lookup does.
+          leadsFurther = true;
+          int depth = path.size() - doubt.path().size();
+          if (depth >= 0 && path.subList(depth, path.size()).equals(doubt.path())) {
+            matches.add(new Match(doubt, path));
+          }
         } else if (!HidingRules.contains(doubt.path(), path)) {
           leadsFurther |= HidingRules.contains(path, doubt.path());
         } else if (inherited.stream().noneMatch(it -> it.doubt().equals(doubt))) {

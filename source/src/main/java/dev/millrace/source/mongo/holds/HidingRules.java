@@ -1,17 +1,22 @@
 package dev.millrace.source.mongo.holds;
 
+import dev.millrace.model.CopyState;
 import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.PrivateFields;
 import dev.millrace.source.Subset;
+import dev.millrace.source.mongo.fields.ScannedView;
 import dev.millrace.source.mongo.fields.SourceFields;
 import dev.millrace.source.mongo.holds.Doubt.CollectionRule;
 import dev.millrace.source.mongo.holds.Doubt.FieldRule;
 import dev.millrace.source.mongo.options.MongoSourceOptions;
 import dev.millrace.source.mongo.options.Scope;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -27,15 +32,21 @@ final class HidingRules {
   private final Scope scope;
   private final PrivateFields privateFields;
   private final Subset subset;
+  private final Bypass bypass;
   private final List<FieldRule> fieldRules;
 
   /** What each rule for collections would hide in a collection that it matches. */
   private final List<Doubt.MisspeltCollection> collectionRules = new ArrayList<>();
 
-  HidingRules(MongoSourceOptions options) {
+  HidingRules(MongoSourceOptions options, Bypass possible) {
     scope = options.scope();
     privateFields = options.privateFields();
     subset = options.subset();
+    boolean leavesOutFields =
+        Stream.concat(Stream.of(subset), subset.rules().stream().map(Subset.Rule::subset))
+            .anyMatch(it -> !leftOutBy(it).isEmpty());
+    boolean hasPrivateTokens = possible == Bypass.RESUME_TOKENS && !privateFields.isNone();
+    bypass = leavesOutFields || hasPrivateTokens ? possible : Bypass.NONE;
     fieldRules =
         SourceFields.with(List.of(), options).stream()
             .filter(it -> it.use().hides())
@@ -64,7 +75,7 @@ final class HidingRules {
   }
 
   boolean isEmpty() {
-    return fieldRules.isEmpty() && collectionRules.isEmpty();
+    return fieldRules.isEmpty() && collectionRules.isEmpty() && bypass == Bypass.NONE;
   }
 
   boolean dependOnNames() {
@@ -94,6 +105,45 @@ final class HidingRules {
     formerNames.stream().sorted().forEach(it -> doubts.addAll(lostByRename(it, collection)));
     if (!isAccepted(collection)) {
       cancelledIn(collection).forEach(it -> doubts.add(new Doubt.CancelledProjection(it)));
+    }
+    return doubts;
+  }
+
+  /** Whether a shard key of this collection could reveal a value. */
+  boolean guardsShardKeyOf(Namespace collection) {
+    return bypass == Bypass.RESUME_TOKENS
+        && !isAccepted(collection)
+        && !namedAsHidden(collection).isEmpty();
+  }
+
+  /** Finds a field of the shard key that is hidden, or has a hidden field inside it. */
+  Optional<Doubt> aboutShardKey(Namespace collection, Collection<String> keyFields) {
+    return keyFields.stream()
+        .map(it -> List.of(it.split("\\.", -1)))
+        .filter(key -> !key.getFirst().equals("_id"))
+        .filter(key ->
+            namedAsHidden(collection).stream()
+                .anyMatch(it -> contains(it.subList(0, Math.min(it.size(), key.size())), key)))
+        .findFirst()
+        .map(Doubt.InShardKey::new);
+  }
+
+  /** Whether a view of this name could show a field that a projection leaves out. */
+  boolean guardsView(Namespace name, CopyState.Edits edits) {
+    Subset own = subset.of(name);
+    // As for a collection, an own projection that is empty or lists the wanted fields is consent.
+    boolean isChosen = !own.projection().equals(subset.projection()) && leftOutBy(own).isEmpty();
+    return bypass == Bypass.SCANNED_VIEWS
+        && !isChosen
+        && !isAccepted(name)
+        && scope.edited(edits).named().contains(name);
+  }
+
+  List<Doubt> aboutView(ScannedView view) {
+    List<Doubt> doubts = new ArrayList<>();
+    for (Namespace input : new TreeSet<>(view.inputs())) {
+      leftOutBy(subset.of(input))
+          .forEach(it -> doubts.add(new Doubt.LeftOutOfInput(nameOf(input), it)));
     }
     return doubts;
   }
@@ -168,8 +218,7 @@ final class HidingRules {
   /** Tests whether the settings keep the whole value at a path from the target. */
   Predicate<List<String>> hiddenIn(Namespace collection) {
     Subset own = subset.of(collection);
-    List<List<String>> hidden = new ArrayList<>(privatePaths(collection));
-    hidden.addAll(leftOutBy(own));
+    List<List<String>> hidden = namedAsHidden(collection);
     List<List<String>> included = own.isExcluding() ? List.of() : pathsOf(own);
     return path ->
         hidden.stream().anyMatch(it -> contains(it, path))
@@ -188,6 +237,12 @@ final class HidingRules {
       }
     }
     return true;
+  }
+
+  private List<List<String>> namedAsHidden(Namespace collection) {
+    List<List<String>> hidden = new ArrayList<>(privatePaths(collection));
+    hidden.addAll(leftOutBy(subset.of(collection)));
+    return hidden;
   }
 
   private List<List<String>> privatePaths(Namespace collection) {

@@ -7,15 +7,19 @@ import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
+import dev.millrace.model.Event;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Reason;
 import dev.millrace.source.internal.holds.Holds;
 import dev.millrace.source.mongo.fields.FieldSample;
 import dev.millrace.source.mongo.fields.SourceSamples;
 import dev.millrace.source.mongo.options.MongoSourceOptions;
+import dev.millrace.source.mongo.protocol.EventFields;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -64,8 +68,8 @@ public final class PrivacyHolds implements Holds {
 
   private final AtomicBoolean hasSampled = new AtomicBoolean();
 
-  /** Guarded by this object's monitor. */
-  private final Map<Namespace, Inspection> inspections = new HashMap<>();
+  /** The trees are guarded by this object's monitor. Any thread may remove an entry. */
+  private final Map<Namespace, Inspection> inspections = new ConcurrentHashMap<>();
 
   /** Connects to the source for one question. */
   public interface Sampling {
@@ -76,16 +80,22 @@ public final class PrivacyHolds implements Holds {
    * A collection's tree, and what it was built for.
    *
    * @param effectiveRules how many rules were known to hide something
+   * @param harmlessKeys the fields of shard keys that hide nothing; null if every key is harmless
    */
   private record Inspection(
-      FieldTree tree, Set<Namespace> formerNames, CopyState.Edits edits, int effectiveRules) {}
+      FieldTree tree,
+      Set<Namespace> formerNames,
+      CopyState.Edits edits,
+      int effectiveRules,
+      @Nullable Set<List<String>> harmlessKeys) {}
 
   public PrivacyHolds(
       MongoSourceOptions options,
+      Bypass bypass,
       Sampling sampling,
       Predicate<Namespace> needsEveryChange,
       LongSupplier nanoClock) {
-    this.rules = new HidingRules(options);
+    this.rules = new HidingRules(options, bypass);
     this.sampling = sampling;
     this.needsEveryChange = needsEveryChange;
     this.nanoClock = nanoClock;
@@ -97,6 +107,8 @@ public final class PrivacyHolds implements Holds {
    */
   @Override
   public void begin(Optional<Checkpoint> stored, Checkpoint first) {
+    // A view may have been redefined since the previous start.
+    inspections.clear();
     if (rules.isEmpty() || hasSampled.getAndSet(true)) {
       return;
     }
@@ -151,7 +163,7 @@ public final class PrivacyHolds implements Holds {
           sampling.ask(
               edits,
               samples -> {
-                search(samples, places.apply(samples), first, formerNames);
+                search(samples, places.apply(samples), first, formerNames, edits);
                 return true;
               });
     } finally {
@@ -164,7 +176,8 @@ public final class PrivacyHolds implements Holds {
       SourceSamples samples,
       Map<Namespace, FieldSample> places,
       Set<Namespace> first,
-      FormerNames formerNames) {
+      FormerNames formerNames,
+      CopyState.Edits edits) {
     RuleEvidence evidence = new RuleEvidence(samples, rules::nameOf, nanoClock);
     long begun = nanoClock.getAsLong();
     places.entrySet().stream()
@@ -178,9 +191,34 @@ public final class PrivacyHolds implements Holds {
                 || nanoClock.getAsLong() - begun < TIME_OF_SAMPLES.toNanos())
         .forEach(place -> {
           Namespace name = place.getKey();
-          treeOf(name, formerNames.of(name), samples.readers().apply(name), evidence::hidesAnything)
-              .search(place.getValue());
+          Set<Namespace> readers = samples.readers().apply(name);
+          List<Doubt> doubts = rules.doubtsAbout(name, formerNames.of(name));
+          treeOf(name, doubts, readers, evidence::hidesAnything).search(place.getValue());
+          if (rules.guardsShardKeyOf(name)) {
+            holdIfRevealing(name, samples.shardKey().apply(name));
+          }
+          if (rules.guardsView(name, edits)) {
+            samples
+                .scannedView()
+                .apply(name)
+                .ifPresent(view ->
+                    treeOf(name, rules.aboutView(view), readers, evidence::hidesAnything)
+                        .search(view.rows()));
+          }
         });
+  }
+
+  /** Returns whether the shard key reveals a hidden field. */
+  private boolean holdIfRevealing(Namespace name, Collection<String> shardKey) {
+    Optional<Doubt> doubt = rules.aboutShardKey(name, shardKey);
+    doubt.ifPresent(it -> hold(Set.of(name), it, it.explain(rules.nameOf(name), it.path())));
+    return doubt.isPresent();
+  }
+
+  private static List<String> keyFieldsOf(Event event) {
+    List<String> fields = new ArrayList<>(event.removedKeyFields());
+    fields.addAll(new EventFields(event.raw().bytes(), event.raw().offset()).keyFields());
+    return fields;
   }
 
   @Override
@@ -211,9 +249,24 @@ public final class PrivacyHolds implements Holds {
                   edits,
                   samples ->
                       new RuleEvidence(samples, rules::nameOf, nanoClock).hidesAnything(rule));
-      FieldTree tree = treeOf(name, formerNames, Set.of(name), hidesAnything);
-      it = new Inspection(tree, formerNames, edits, effectiveRules);
+      List<Doubt> doubts = new ArrayList<>(rules.doubtsAbout(name, formerNames));
+      if (rules.guardsView(name, edits)) {
+        sampling
+            .ask(edits, samples -> samples.scannedView().apply(name))
+            .ifPresent(view -> doubts.addAll(rules.aboutView(view)));
+      }
+      FieldTree tree = treeOf(name, doubts, Set.of(name), hidesAnything);
+      Set<List<String>> harmlessKeys = rules.guardsShardKeyOf(name) ? new HashSet<>() : null;
+      it = new Inspection(tree, formerNames, edits, effectiveRules, harmlessKeys);
       inspections.put(name, it);
+    }
+    Set<List<String>> harmlessKeys = it.harmlessKeys();
+    if (harmlessKeys != null && change instanceof Change.Streamed streamed) {
+      List<String> key = keyFieldsOf(streamed.event());
+      if (!harmlessKeys.contains(key) && holdIfRevealing(name, key)) {
+        return held.get(name);
+      }
+      harmlessKeys.add(key);
     }
     // The hold is missing only if its rule has meanwhile proven to hide something. The document may
     // still meet another doubt.
@@ -232,14 +285,12 @@ public final class PrivacyHolds implements Holds {
    */
   private FieldTree treeOf(
       Namespace collection,
-      Set<Namespace> formerNames,
+      List<Doubt> possible,
       Set<Namespace> readers,
       Predicate<Doubt.Rule> hidesAnything) {
     rules.matching(collection).forEach(this::noteEffective);
     List<Doubt> doubts =
-        rules.doubtsAbout(collection, formerNames).stream()
-            .filter(it -> it.rule().filter(effective::contains).isEmpty())
-            .toList();
+        possible.stream().filter(it -> it.rule().filter(effective::contains).isEmpty()).toList();
     return new FieldTree(
         doubts,
         rules.hiddenIn(collection),
@@ -299,6 +350,7 @@ public final class PrivacyHolds implements Holds {
     synchronized (heldBy) {
       held.remove(collection);
       heldBy.remove(collection);
+      inspections.remove(collection);
     }
   }
 

@@ -11,6 +11,8 @@ import dev.millrace.model.RawValue;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.UUID;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -111,13 +113,18 @@ public final class EventFields {
   }
 
   public Event event(Operation operation, Namespace namespace) {
+    return event(operation, namespace, List.of());
+  }
+
+  public Event event(Operation operation, Namespace namespace, List<String> removedKeyFields) {
     return new Event(
         raw,
         operation,
         namespace,
         RawValue.document(bytes, tokenAt, lengthAt(tokenAt)),
         clusterTime(),
-        inTransaction);
+        inTransaction,
+        removedKeyFields);
   }
 
   public long clusterTime() {
@@ -137,6 +144,17 @@ public final class EventFields {
   /** The {@code _id}, and on a cluster of shards the shard key. */
   public RawValue key() {
     return RawValue.document(bytes, keyAt, lengthAt(keyAt));
+  }
+
+  /** The names in {@link #key}, which can be paths with dots. */
+  public List<String> keyFields() {
+    List<String> names = new ArrayList<>();
+    for (int at = keyAt + 4; keyAt != 0 && bytes[at] != 0; ) {
+      int end = BsonBytes.cstringEnd(bytes, at + 1, bytes.length);
+      names.add(new String(bytes, at + 1, end - at - 1, StandardCharsets.UTF_8));
+      at = BsonBytes.skipValue(bytes[at], bytes, end + 1);
+    }
+    return names;
   }
 
   /** Identifies the event's transaction, across all shards. */

@@ -23,6 +23,7 @@ import dev.millrace.source.mongo.protocol.RawReply;
 import dev.millrace.source.mongo.protocol.StreamCommands;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -250,26 +251,28 @@ public final class ChangeDecoder {
       return null;
     }
     EventFields full = withoutPrivate(completed, namespace);
+    List<String> removed = removedFromKey(completed, full);
     RawValue id = full.id();
     if (full.fullType == BsonBytes.DOCUMENT) {
       Operation actual = operation == Operation.DELETE ? Operation.REPLACE : operation;
       RawValue document = RawValue.document(full.bytes, full.fullAt, full.lengthAt(full.fullAt));
       return actual == operation || deliversSurvivors
-          ? new Change.Upsert(full.event(actual, namespace), id, document)
+          ? new Change.Upsert(full.event(actual, namespace, removed), id, document)
           : null;
     }
     if (operation == Operation.DELETE) {
-      return new Change.Delete(full.event(operation, namespace), id);
+      return new Change.Delete(full.event(operation, namespace, removed), id);
     }
     if (fullDocument == FullDocument.DELTA || keepsUpdates) {
-      return new Change.Patch(full.event(operation, namespace), id);
+      return new Change.Patch(full.event(operation, namespace, removed), id);
     }
     // The lookup found nothing: the document was deleted, or no longer matches the filter. Deliver
     // a delete, if deletes are replicated. Otherwise the old version stays in the target.
     if (!operations.contains(Operation.DELETE)) {
       return null;
     }
-    return new Change.Delete(full.as(Operation.DELETE).event(Operation.DELETE, namespace), id);
+    return new Change.Delete(
+        full.as(Operation.DELETE).event(Operation.DELETE, namespace, removed), id);
   }
 
   /** Hides private fields, also in pre-images and keys. Every event of a document passes here. */
@@ -278,12 +281,15 @@ public final class ChangeDecoder {
       return f;
     }
     RawValue event = privateFields.event(namespace, f.raw);
-    if (event.equals(f.raw)) {
-      return f;
+    return event.equals(f.raw) ? f : new EventFields(event.bytes(), event.offset());
+  }
+
+  private List<String> removedFromKey(EventFields original, EventFields hidden) {
+    if (privateFields == null) {
+      return List.of();
     }
-    EventFields hidden = new EventFields(event.bytes(), event.offset());
-    PrivateShardKeys.warnIfChanged(namespace, f.key(), hidden.key());
-    return hidden;
+    List<String> left = hidden.keyFields();
+    return original.keyFields().stream().filter(it -> !left.contains(it)).toList();
   }
 
   /**

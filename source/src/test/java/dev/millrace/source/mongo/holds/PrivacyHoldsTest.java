@@ -75,7 +75,7 @@ class PrivacyHoldsTest {
             PreImage.OFF,
             0,
             new PrivateFields(fields, "", asWritten));
-    return new PrivacyHolds(options, this::ask, any -> false, () -> 0);
+    return new PrivacyHolds(options, Bypass.NONE, this::ask, any -> false, () -> 0);
   }
 
   private <T> T ask(CopyState.Edits edits, Function<SourceSamples, T> question) {
