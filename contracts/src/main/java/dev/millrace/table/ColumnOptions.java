@@ -43,7 +43,7 @@ public record ColumnOptions(
   private static final Setting<Choice> COLUMNS =
       Setting.choice(
               "columns",
-              "`typed` gives each field of the documents a column; `none` stores documents alone. Pipelines that began without columns stay without.",
+              "`typed` gives each field of the documents a column; `none` stores documents alone. If unset, an existing SQL pipeline keeps its format.",
               Choice.class)
           .defaultsTo("typed");
 
