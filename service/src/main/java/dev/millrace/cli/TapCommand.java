@@ -138,16 +138,12 @@ final class TapCommand implements Callable<Integer> {
 
   @Option(
       names = "--test",
-      description = {
-        "Check the connection and that the selected collections exist, then exit."
-      })
+      description = {"Check the connection and that the selected collections exist, then exit."})
   private boolean test;
 
   @Option(
       names = "--about",
-      description = {
-        "Print name, version and settings of this tap in JSON, then exit."
-      })
+      description = {"Print name, version and settings of this tap in JSON, then exit."})
   private boolean about;
 
   TapCommand(Console console) {

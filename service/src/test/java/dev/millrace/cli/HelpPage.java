@@ -78,7 +78,8 @@ final class HelpPage {
     page.append("\n## Shared by some commands\n\n").append(fenced(sharedPieces()));
     for (CommandSpec command : commands) {
       String level = isTopLevel(command) ? "##" : "###";
-      page.append("\n%s %s\n\n%s".formatted(level, command.qualifiedName(), fenced(section(command))));
+      page.append(
+          "\n%s %s\n\n%s".formatted(level, command.qualifiedName(), fenced(section(command))));
     }
     return page.toString();
   }
@@ -100,8 +101,8 @@ final class HelpPage {
 
   private String sharedPieces() {
     Map<List<String>, List<Piece>> byCommands = new LinkedHashMap<>();
-    shared.forEach((piece, names) ->
-        byCommands.computeIfAbsent(names, any -> new ArrayList<>()).add(piece));
+    shared.forEach(
+        (piece, names) -> byCommands.computeIfAbsent(names, any -> new ArrayList<>()).add(piece));
     List<String> parts = new ArrayList<>();
     byCommands.forEach((names, pieces) -> {
       HelpLayout layout = new HelpLayout();
@@ -155,11 +156,14 @@ final class HelpPage {
         .filter(it -> !SharedOptions.isAmong(it, common.general()))
         .filter(it -> !SharedOptions.isAmong(it, common.ofAddresses()))
         .forEach(it -> pieces.add(listed(it)));
-    command.usageMessage().exitCodeList().forEach((code, meaning) -> {
-      if (!USUAL_EXIT_CODES.contains(code + ":" + meaning)) {
-        pieces.add(new Listed(EXIT_CODES, new Entry(code, meaning)));
-      }
-    });
+    command
+        .usageMessage()
+        .exitCodeList()
+        .forEach((code, meaning) -> {
+          if (!USUAL_EXIT_CODES.contains(code + ":" + meaning)) {
+            pieces.add(new Listed(EXIT_CODES, new Entry(code, meaning)));
+          }
+        });
     Arrays.stream(String.join("\n", command.usageMessage().footer()).strip().split("\n\n"))
         .forEach(it -> pieces.add(new Paragraph(it.lines().toList())));
     return pieces;
@@ -189,10 +193,11 @@ final class HelpPage {
   }
 
   private static void paragraphs(List<Piece> pieces, HelpLayout layout) {
-    only(Paragraph.class, pieces).forEach(it -> {
-      layout.paragraphs("");
-      layout.paragraphs(it.lines().toArray(String[]::new));
-    });
+    only(Paragraph.class, pieces)
+        .forEach(it -> {
+          layout.paragraphs("");
+          layout.paragraphs(it.lines().toArray(String[]::new));
+        });
   }
 
   private static <T extends Piece> Stream<T> only(Class<T> kind, List<Piece> pieces) {

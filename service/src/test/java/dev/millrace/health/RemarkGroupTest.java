@@ -42,8 +42,7 @@ class RemarkGroupTest {
 
     assertThat(groups)
         .extracting(RemarkGroup::text)
-        .containsExactly(
-            "shop.a: field type lacks 1 value. Run `x shop.a.type`", "something else");
+        .containsExactly("shop.a: field type lacks 1 value. Run `x shop.a.type`", "something else");
     assertThat(groups.getFirst().headings()).containsExactly("COLLECTION", "FIELD", "COUNT");
     assertThat(groups.getFirst().rows())
         .containsExactly(

@@ -103,7 +103,9 @@ class PipelineHealthTest {
 
     pipeline.typeNotices =
         List.of(new TypeNotice.Needed(ORDERS, "votes.ann@example.org", ColumnType.TEXT, text));
-    assertThat(verdict()).contains("field votes.*", "'shop.orders.votes.*.org'").doesNotContain("ann@");
+    assertThat(verdict())
+        .contains("field votes.*", "'shop.orders.votes.*.org'")
+        .doesNotContain("ann@");
 
     pipeline.typeNotices = List.of(new TypeNotice.Needed(ORDERS, "total", ColumnType.JSON, text));
     assertThat(verdict()).contains("shop.orders as JSON", "type json in the setting `types`");

@@ -123,7 +123,9 @@ abstract class RemovalCases {
     assertExact(shop.start(), 4);
 
     dropAsAdvised(remove(shop));
-    assertThat(remove(shop)).contains("Deleted").doesNotContain("data stays", "To DELETE", "protect");
+    assertThat(remove(shop))
+        .contains("Deleted")
+        .doesNotContain("data stays", "To DELETE", "protect");
     assertExact(shop.start(), 4);
   }
 

@@ -244,7 +244,8 @@ class SearchCommandsTest {
 
   private void succeed(String command, String... options) {
     String[] arguments =
-        Stream.concat(Stream.of(options), Stream.of("-f", folder.resolve("millrace.yaml").toString()))
+        Stream.concat(
+                Stream.of(options), Stream.of("-f", folder.resolve("millrace.yaml").toString()))
             .toArray(String[]::new);
     try (Relay process = new Relay(folder, command + "_", Map.of(), command, arguments)) {
       process.start();

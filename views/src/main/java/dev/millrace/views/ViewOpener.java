@@ -290,7 +290,8 @@ public final class ViewOpener implements SourceOpener {
 
   /** As {@link ScanningOpener#holds}. */
   public Holds holds(Predicate<Namespace> needsEveryChange) {
-    return new PrivacyHolds(options, Bypass.NONE, this::sampling, needsEveryChange, System::nanoTime);
+    return new PrivacyHolds(
+        options, Bypass.NONE, this::sampling, needsEveryChange, System::nanoTime);
   }
 
   private <T> T sampling(CopyState.Edits edits, Function<SourceSamples, T> question) {

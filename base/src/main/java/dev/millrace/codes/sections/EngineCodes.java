@@ -191,10 +191,7 @@ public final class EngineCodes implements CodeSection {
             "No pipeline has delivered on the leader for 20 s, so another instance takes over.",
             "Read the errors in the old leader's log."),
         new Code(
-            "MR-INTERRUPTED",
-            Reaction.RETRIES,
-            "A stop has interrupted an operation.",
-            "Nothing."),
+            "MR-INTERRUPTED", Reaction.RETRIES, "A stop has interrupted an operation.", "Nothing."),
         new Code(
             "MR-OPTIONAL-REFUSED",
             Reaction.REPORTS,

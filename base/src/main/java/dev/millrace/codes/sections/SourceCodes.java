@@ -112,7 +112,7 @@ public final class SourceCodes implements CodeSection {
         new Code(
             "MR-PRIVATE-HELD",
             Reaction.CONTINUES,
-            "A collection would show values that seem private: an unused rule resembles a visible name, the collection was renamed, or its own projection replaces the pipeline's. It gets no changes, and a new snapshot afterwards. Other collections continue, but commit points wait. If no snapshot could replace the skipped changes, the pipeline stops before them.",
+            "A collection would show values that seem private: an unused rule resembles a visible name, the collection was renamed, its own projection replaces the pipeline's, or a scanned view or a shard key reveals a hidden field. It gets no changes, and a new snapshot afterwards. Other collections continue, but commit points wait. If no snapshot could replace the skipped changes, the pipeline stops before them.",
             "Correct the rule, and run `millrace reload`. If the values may be readable, add the message's name to `source.private.as_written`."),
         new Code(
             "MR-SOURCE-ELECTION",

@@ -92,10 +92,7 @@ public final class TableCodes implements CodeSection {
             "Start both programs again."),
         SharedExplanation.CLOSED.of("MR-STDOUT-CLOSED-HERE"),
         new Code(
-            "MR-LETTERS-NONE",
-            Reaction.REFUSES,
-            "This target stores no dead letters.",
-            "Nothing."),
+            "MR-LETTERS-NONE", Reaction.REFUSES, "This target stores no dead letters.", "Nothing."),
         new Code(
             "MR-LETTER-UNKNOWN",
             Reaction.REFUSES,

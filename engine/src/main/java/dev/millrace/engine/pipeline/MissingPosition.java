@@ -16,12 +16,11 @@ final class MissingPosition {
 
   /**
    * Stops a start without a checkpoint if the target has lost it. It only warns after {@code
-   * millrace remove}, and for a store outside the target, which users reset to begin at the present.
+   * millrace remove}, and for a store outside the target, which users reset to begin at the
+   * present.
    */
   static void check(PipelinePlan plan, CheckpointStore positions, Owners owners) {
-    if (plan.copy().isOn()
-        || !(plan.startFrom() instanceof StartFrom.Now)
-        || !owners.hasOwn()) {
+    if (plan.copy().isOn() || !(plan.startFrom() instanceof StartFrom.Now) || !owners.hasOwn()) {
       return;
     }
     if (!positions.isApartFromTarget() && !owners.wasRemoved()) {

@@ -26,9 +26,7 @@ abstract class PipelinesCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "PIPELINE",
       arity = "0..*",
-      description = {
-        "Names of pipelines, the same as --pipeline. Default: the only pipeline."
-      })
+      description = {"Names of pipelines, the same as --pipeline. Default: the only pipeline."})
   private List<String> arguments = List.of();
 
   /**

@@ -49,9 +49,7 @@ public final class CutoverCommand implements Callable<Integer> {
 
   @Option(
       names = "--dry-run",
-      description = {
-        "Show the steps and obstacles, and change none of your collections."
-      })
+      description = {"Show the steps and obstacles, and change none of your collections."})
   private boolean dryRun;
 
   @Option(

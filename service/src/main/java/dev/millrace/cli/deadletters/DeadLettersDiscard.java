@@ -48,9 +48,7 @@ final class DeadLettersDiscard implements Callable<Integer> {
 
   @Option(
       names = "--yes",
-      description = {
-        "Required to delete more than one dead letter."
-      })
+      description = {"Required to delete more than one dead letter."})
   private boolean yes;
 
   DeadLettersDiscard(Console console) {

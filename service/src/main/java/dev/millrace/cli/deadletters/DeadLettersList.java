@@ -47,9 +47,7 @@ final class DeadLettersList implements Callable<Integer> {
       names = "--limit",
       paramLabel = "N",
       defaultValue = "100",
-      description = {
-        "List at most this many; 0 lists all. Default: ${DEFAULT-VALUE}."
-      })
+      description = {"List at most this many; 0 lists all. Default: ${DEFAULT-VALUE}."})
   private int limit;
 
   @Option(

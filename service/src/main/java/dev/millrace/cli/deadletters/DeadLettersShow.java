@@ -47,9 +47,7 @@ final class DeadLettersShow implements Callable<Integer> {
   @Parameters(
       paramLabel = "ID",
       arity = "0..1",
-      description = {
-        "The same as --id. Required without --id."
-      })
+      description = {"The same as --id. Required without --id."})
   private @Nullable String positional;
 
   DeadLettersShow(Console console) {

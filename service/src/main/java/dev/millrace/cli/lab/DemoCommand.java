@@ -65,9 +65,7 @@ public final class DemoCommand implements Callable<Integer> {
 
   @Option(
       names = "--documents",
-      description = {
-        "Different documents to write. Default: no limit; with --exit 1000."
-      },
+      description = {"Different documents to write. Default: no limit; with --exit 1000."},
       paramLabel = "N")
   private int documents;
 
@@ -102,9 +100,7 @@ public final class DemoCommand implements Callable<Integer> {
   @Option(
       names = "--instances",
       paramLabel = "I",
-      description = {
-        "Number of instances, 1 or 3 to 9. --kill kills their leader. Default: 1."
-      })
+      description = {"Number of instances, 1 or 3 to 9. --kill kills their leader. Default: 1."})
   private int instances = 1;
 
   @Option(

@@ -52,9 +52,7 @@ public final class StatusCommand implements Callable<Integer> {
   @Mixin private ConfigOptions options = new ConfigOptions();
   @Mixin private PipelineOption pipelineOption = new PipelineOption.Any();
 
-  @Option(
-      names = "--json",
-      description = "Print one JSON object with `instance` and `pipelines`.")
+  @Option(names = "--json", description = "Print one JSON object with `instance` and `pipelines`.")
   private boolean json;
 
   @Option(

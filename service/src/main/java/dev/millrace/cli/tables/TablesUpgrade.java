@@ -58,8 +58,7 @@ final class TablesUpgrade implements Callable<Integer> {
 
   @Option(
       names = "--dry-run",
-      description =
-          "Show the statements, time, disk space and obstacles; change nothing.")
+      description = "Show the statements, time, disk space and obstacles; change nothing.")
   private boolean dryRun;
 
   @Option(

@@ -269,7 +269,9 @@ public final class UnusedRules {
         .map(inputs -> new ScannedView(inputs, new RowSample(() -> firstRows(name))));
   }
 
-  /** The search visits every path, for which a {@link CollectionSample} would run the view again. */
+  /**
+   * The search visits every path, for which a {@link CollectionSample} would run the view again.
+   */
   private List<RawValue> firstRows(Namespace view) {
     try {
       return ifAllowed(() ->

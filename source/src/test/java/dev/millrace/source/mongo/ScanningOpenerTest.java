@@ -223,7 +223,8 @@ class ScanningOpenerTest {
     try (CopySource source = opener.copying(NO_EDITS)) {
       BsonDocument row = readAll(source, "view", 9).getFirst();
       Change.Renewed change =
-          new Change.Renewed(new Namespace(name, "view"), RawValue.of(row.get("_id")), RawValue.of(row), 0);
+          new Change.Renewed(
+              new Namespace(name, "view"), RawValue.of(row.get("_id")), RawValue.of(row), 0);
       assertThat(opener.holds(_ -> false, false).inspect(change, Set.of(), NO_EDITS).isPresent())
           .isEqualTo(isHeld);
     }

@@ -19,7 +19,8 @@ import java.util.function.Supplier;
  * @param existing lists all collections and views, also those that the pipeline leaves out
  * @param shardKey returns the fields of a collection's shard key; none if it has no such key, or
  *     the user may not read it
- * @param scannedView describes a name in {@code collections} if it is a view that the pipeline scans
+ * @param scannedView describes a name in {@code collections} if it is a view that the pipeline
+ *     scans
  */
 public record SourceSamples(
     Map<Namespace, FieldSample> collections,

@@ -236,8 +236,7 @@ final class CollectionList {
 
   private static Entry notCopyable(BsonDocument info, boolean isNamed) {
     return switch (info.getString("type").getValue()) {
-      case "view" ->
-          new Entry.NotCopyable(isNamed ? SkippedViews.MISTAKEN : SkippedViews.REASON);
+      case "view" -> new Entry.NotCopyable(isNamed ? SkippedViews.MISTAKEN : SkippedViews.REASON);
       case "timeseries" ->
           new Entry.NotCopyable(
               Reason.other(

@@ -25,10 +25,7 @@ public final class SqliteCodes implements CodeSection {
             "End its transaction."),
         SharedExplanation.FULL.of("MR-SQLITE-FULL"),
         new Code(
-            "MR-SQLITE-IO",
-            Reaction.RETRIES,
-            "The disk reported an error.",
-            "Check the disk."),
+            "MR-SQLITE-IO", Reaction.RETRIES, "The disk reported an error.", "Check the disk."),
         SharedExplanation.CLOSED.of("MR-SQLITE-CLOSED"),
         new Code(
             "MR-SQLITE-OPEN",

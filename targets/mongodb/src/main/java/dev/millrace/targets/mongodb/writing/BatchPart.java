@@ -84,7 +84,8 @@ public final class BatchPart {
     Map<Namespace, Map<String, Row>> edited = new HashMap<>();
     edits.keySet().forEach(it -> edited.put(it, Map.of()));
     List<TableStep> wanted = new ArrayList<>();
-    // The guard lets a pipeline repeat a rename only if it has seen all of the collection's changes.
+    // The guard lets a pipeline repeat a rename only if it has seen all of the collection's
+    // changes.
     begunEmpty.forEach(it -> wanted.add(new TableStep.Create(it)));
     wanted.add(new TableStep.Rows(edited, Map.of(), false));
     if (step != null) {
