@@ -126,7 +126,15 @@ final class HelpPage {
               .map(HelpLayout::inUsage)
               .collect(joining(" ", "Usage: " + command.qualifiedName() + " ", "")));
     }
-    List<Piece> own = pieces(command).stream().filter(it -> !shared.containsKey(it)).toList();
+    List<Piece> below =
+        command.subcommands().values().stream()
+            .flatMap(it -> pieces(it.getCommandSpec()).stream())
+            .filter(Paragraph.class::isInstance)
+            .toList();
+    List<Piece> own =
+        pieces(command).stream()
+            .filter(it -> !shared.containsKey(it) && !below.contains(it))
+            .toList();
     lists(own, layout);
     String elsewhere =
         HelpLayout.shown(command.options())
@@ -173,7 +181,7 @@ final class HelpPage {
     return new Listed(OPTIONS, HelpLayout.entry(option));
   }
 
-  /** Each command keeps its example. */
+  /** Each command keeps its example, unless one of its subcommands has the same. */
   private static boolean isWorthSharing(Piece piece) {
     return switch (piece) {
       case Listed it -> it.entry().text().length() >= SHORTEST_SHARED;
