@@ -19,7 +19,6 @@ import dev.millrace.source.internal.fields.NamedField;
 import dev.millrace.source.mongo.connection.MongoRefusals;
 import dev.millrace.source.mongo.fields.CollectionSample;
 import dev.millrace.source.mongo.fields.FieldSample;
-import dev.millrace.source.mongo.fields.RowSample;
 import dev.millrace.source.mongo.fields.ScannedView;
 import dev.millrace.source.mongo.fields.SourceSamples;
 import dev.millrace.source.mongo.lookup.PositionCollections;
@@ -266,7 +265,7 @@ public final class UnusedRules {
             "listCollections in " + name.database(),
             "a scan leaves out that database",
             () -> ViewInputs.of(client, name, subset).orElse(null))
-        .map(inputs -> new ScannedView(inputs, new RowSample(() -> firstRows(name))));
+        .map(inputs -> new ScannedView(inputs, () -> firstRows(name)));
   }
 
   /**

@@ -55,10 +55,12 @@ import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
+import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -228,6 +230,28 @@ class ScanningOpenerTest {
       assertThat(opener.holds(_ -> false, false).inspect(change, Set.of(), NO_EDITS).isPresent())
           .isEqualTo(isHeld);
     }
+  }
+
+  /** Reading all rows again for each of these 40,000 paths would delay a start by minutes. */
+  @Test
+  @Timeout(60)
+  void searchesAViewWhoseObjectsAreMaps() {
+    List<BsonDocument> users = new ArrayList<>();
+    for (int user = 0; user < 100; user++) {
+      BsonDocument lessons = new BsonDocument();
+      for (int lesson = 0; lesson < 100; lesson++) {
+        lessons.put(user + "_" + lesson, BsonDocument.parse("{score: 1, tries: 1, done: true}"));
+      }
+      users.add(new BsonDocument("lessons", lessons));
+    }
+    users.getLast().put("secret", new BsonString("x"));
+    database.getCollection("users", BsonDocument.class).insertMany(users);
+    database.createView("view", "users", stages("{$match: {}}"));
+    collections = List.of("view");
+    List<Subset.Rule> rules = List.of(projection("users", "{secret: 0}"));
+    subset = new Subset(new BsonDocument(), new BsonDocument(), rules);
+
+    assertThat(opener(When.ALWAYS).holds(_ -> false, false).predict(Optional.empty())).hasSize(1);
   }
 
   private Subset.Rule projection(String collection, String json) {

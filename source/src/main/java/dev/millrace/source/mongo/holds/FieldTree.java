@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -79,6 +80,11 @@ final class FieldTree {
   /** As the other {@code search}, with the names in a sample. */
   boolean search(FieldSample sample) {
     return !isEmpty() && search(root, sample, List.of());
+  }
+
+  /** As {@code search}, in one pass over the rows. A sample would read them for each path. */
+  boolean searchRows(Supplier<List<RawValue>> rows) {
+    return !isEmpty() && rows.get().stream().anyMatch(this::search);
   }
 
   private boolean search(Node node, FieldSample sample, List<String> place) {

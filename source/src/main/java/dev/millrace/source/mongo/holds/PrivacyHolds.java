@@ -203,7 +203,7 @@ public final class PrivacyHolds implements Holds {
                 .apply(name)
                 .ifPresent(view ->
                     treeOf(name, rules.aboutView(view), readers, evidence::hidesAnything)
-                        .search(view.rows()));
+                        .searchRows(view.rows()));
           }
         });
   }
