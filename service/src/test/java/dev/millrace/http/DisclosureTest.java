@@ -240,7 +240,7 @@ class DisclosureTest {
     assertThat(pipelines.body())
         .contains(
             "\"state\":\"stopped\"",
-            "\"detail\":\"MR-POSTGRES-MISFIT: The table rejects a document",
+            "\"detail\":\"MR-POSTGRES-MISFIT: A constraint or trigger rejects a document",
             "\"position\":\"" + ITS_TIME + "\"");
     assertThat(get(SHOP + "deadletters", "").body())
         .startsWith("{\"count\":2,\"letters\":[{\"collection\":\"shop.users\",\"id\":null,");

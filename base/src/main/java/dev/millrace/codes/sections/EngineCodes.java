@@ -24,7 +24,7 @@ public final class EngineCodes implements CodeSection {
             "MR-SNAPSHOT-SKIPPED",
             Reaction.CONTINUES,
             "The target may be outdated: with `snapshot: only`, a run copies nothing after an earlier one has completed.",
-            "Set `snapshot: initial`. For a job that catches up and ends, use `millrace copy`."),
+            "To continue, set `snapshot: initial`. For a job that catches up and ends, use `millrace copy`."),
         new Code(
             "MR-HISTORY-LOST",
             Reaction.HISTORY,
@@ -124,7 +124,7 @@ public final class EngineCodes implements CodeSection {
             "MR-STATE-MISSING",
             Reaction.CONTINUES,
             "A pipeline with `snapshot: never` has run before, but was removed, or its separate checkpoint store is empty. The target lacks the changes since its last run.",
-            "Set `snapshot: initial`, or use `millrace position set --time`."),
+            "Set `snapshot: initial`, or run `millrace position set --time TIME`."),
         new Code(
             "MR-STATE-BEHIND",
             Reaction.CONTINUES,
@@ -240,7 +240,7 @@ public final class EngineCodes implements CodeSection {
         new Code(
             "MR-STOP-NO-POSITION",
             Reaction.REFUSES,
-            "The pipeline is stopped on request, and has no resume position, as after `millrace remove`.",
+            "The pipeline is stopped on request, and has no resume position, as after its removal.",
             "If you have removed it, delete it from the configuration, and reload a running instance."),
         new Code(
             "MR-STOP-REFUSED",

@@ -23,7 +23,7 @@ public final class SourceCodes implements CodeSection {
             "MR-SOURCE-UNAVAILABLE",
             Reaction.RETRIES,
             "MongoDB cannot be reached, or is electing a primary.",
-            "If it lasts, test host, port and firewall with `millrace check`."),
+            "If it lasts, check host, port and firewall. `millrace check` tests them."),
         new Code(
             "MR-SOURCE-WRITE-CONCERN",
             Reaction.RETRIES,
@@ -48,7 +48,7 @@ public final class SourceCodes implements CodeSection {
             "MR-SOURCE-SAME-ID",
             Reaction.CONTINUES,
             "Documents on different shards have the same `_id`, and the target keeps only one. Snapshots, `verify` and lookups of updates notice this; inserts do not. If a snapshot does, `copy` fails, and the pipeline needs you until a snapshot finds none.",
-            "Find them with `$group`, give each its own `_id`, and run `millrace snapshot NAME`."),
+            "Find them with `$group`, and give each its own `_id`. Then run `millrace snapshot NAME`."),
         new Code(
             "MR-SOURCE-UNREPORTED",
             Reaction.CONTINUES,
@@ -88,7 +88,7 @@ public final class SourceCodes implements CodeSection {
             "MR-FILTER-COLLATION",
             Reaction.STOPS,
             "A filter compares text, but a change stream cannot use the collection's collation. For `$expr`, `check` only warns.",
-            "Use `$regex`, which no collation affects, or another filter in `source.per_collection`."),
+            "Use `$regex`, which no collation affects. Or set another filter in `source.per_collection`."),
         new Code(
             "MR-FIELD-UNKNOWN",
             Reaction.CONTINUES,
@@ -188,7 +188,7 @@ public final class SourceCodes implements CodeSection {
             "MR-SCAN-AUTHORIZED",
             Reaction.REPORTS,
             "The user may not list the whole database, so a scan sees only the collections on which it has a privilege.",
-            "Name them in `--collections` or `source.collections`, or grant `read` on the database."),
+            "Grant `read` on the database. Or name them in `--collections` or `source.collections`."),
         new Code(
             "MR-SCAN-REFUSED",
             Reaction.STOPS,

@@ -33,7 +33,7 @@ final class MissingPosition {
             "the target will lack the changes since the last run of pipeline {}, because its resume position is missing and it takes no snapshot",
             plan.name())
         .advice(
-            "Set `snapshot: initial` and restart. Or stop the pipeline, and run `millrace position set --time` with a time before that run ended")
+            "Set `snapshot: initial` and restart. Or stop the pipeline, and run `millrace position set --time TIME` with a time before that run ended")
         .log(MissingPosition.class);
   }
 }

@@ -93,7 +93,12 @@ class CatalogLoginsTest extends HostedCatalogFixture {
     }
     ((SupportsBulkOperations) table.io()).deleteFiles(List.of(FILE));
 
-    assertThat(s3.seen(".*")).extracting(Request::method).containsExactly("PUT", "PUT", "POST");
+    // The SDK repeats a request with the expired keys before Millrace gets its error.
+    assertThat(s3.seen(".*").getFirst().header("Authorization")).contains("Credential=first/");
+    assertThat(s3.seen(".*"))
+        .filteredOn(it -> it.header("Authorization").contains("Credential=second/"))
+        .extracting(Request::method)
+        .containsExactly("PUT", "POST");
     assertThat(s3.seen("PUT.*").getLast().body()).contains("rows");
     assertThat(catalog.seen("GET .*/orders.*")).hasSize(1);
   }
