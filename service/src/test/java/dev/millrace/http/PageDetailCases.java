@@ -60,10 +60,11 @@ abstract class PageDetailCases extends PageFixture {
     sees("7 notices");
     assertThat(browser.run("document.querySelector('.body').innerText").asString())
         .startsWith("queries miss 70 values")
-        .doesNotContain("--retype");
+        .containsOnlyOnce("--retype");
     browser.click("7 notices Columns lack 70 values");
-    sees("--retype");
-    assertThat(browser.text()).containsOnlyOnce("--retype");
+    sees("visits");
+    assertThat(browser.run("document.querySelector('.notices').innerText").asString())
+        .containsOnlyOnce("--retype");
     assertThat(
             browser.texts("[...document.querySelectorAll('.notices td')].map(it => it.innerText)"))
         .containsAll(fields);
