@@ -284,8 +284,9 @@ public final class ChangeDecoder {
     return event.equals(f.raw) ? f : new EventFields(event.bytes(), event.offset());
   }
 
-  private List<String> removedFromKey(EventFields original, EventFields hidden) {
-    if (privateFields == null) {
+  private static List<String> removedFromKey(EventFields original, EventFields hidden) {
+    // withoutPrivate returns its argument if it has hidden nothing.
+    if (hidden == original) {
       return List.of();
     }
     List<String> left = hidden.keyFields();
