@@ -115,7 +115,9 @@ sealed interface Doubt {
     }
   }
 
-  /** The settings hide a field in documents, but the events have it as part of the shard key. */
+  /**
+   * A hidden field is part of the shard key, so the resume token of each event contains its value.
+   */
   record InShardKey(List<String> path) implements Doubt {
     @Override
     public Explanation explain(String collection, List<String> field) {

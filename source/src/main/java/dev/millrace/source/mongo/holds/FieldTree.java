@@ -82,7 +82,10 @@ final class FieldTree {
     return !isEmpty() && search(root, sample, List.of());
   }
 
-  /** As {@code search}, in one pass over the rows. A sample would read them for each path. */
+  /**
+   * Searches each row once. A {@link FieldSample} would decode all rows again for each path, which
+   * takes minutes if their objects are maps.
+   */
   boolean searchRows(Supplier<List<RawValue>> rows) {
     return !isEmpty() && rows.get().stream().anyMatch(this::search);
   }

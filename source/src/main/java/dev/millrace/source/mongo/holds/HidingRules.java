@@ -109,7 +109,10 @@ final class HidingRules {
     return doubts;
   }
 
-  /** Whether a shard key of this collection could reveal a value. */
+  /**
+   * Whether the collection has hidden fields that published resume tokens would show, if they are
+   * in its shard key.
+   */
   boolean guardsShardKeyOf(Namespace collection) {
     return bypass == Bypass.RESUME_TOKENS
         && !isAccepted(collection)
@@ -161,7 +164,10 @@ final class HidingRules {
             || resemblesWithinDatabase(rule.written(), collection);
   }
 
-  /** In {@code tenant_*.user}, only the database is a pattern, so each slip after it counts. */
+  /**
+   * Compares the collection's name separately if the rule's database matches. Otherwise {@code
+   * tenant_*.user} would count as a pattern, in which Millrace ignores most typos.
+   */
   private boolean resemblesWithinDatabase(String written, Namespace collection) {
     int dot = written.indexOf('.');
     return scope.isDeployment()

@@ -68,7 +68,10 @@ public final class PrivacyHolds implements Holds {
 
   private final AtomicBoolean hasSampled = new AtomicBoolean();
 
-  /** The trees are guarded by this object's monitor. Any thread may remove an entry. */
+  /**
+   * Only a thread that holds this object's monitor may use an inspection. The map is concurrent,
+   * because a start or a release removes entries without that monitor.
+   */
   private final Map<Namespace, Inspection> inspections = new ConcurrentHashMap<>();
 
   /** Connects to the source for one question. */
@@ -208,7 +211,7 @@ public final class PrivacyHolds implements Holds {
         });
   }
 
-  /** Returns whether the shard key reveals a hidden field. */
+  /** Holds the collection back if its shard key has a hidden field, and returns whether it has. */
   private boolean holdIfRevealing(Namespace name, Collection<String> shardKey) {
     Optional<Doubt> doubt = rules.aboutShardKey(name, shardKey);
     doubt.ifPresent(it -> hold(Set.of(name), it, it.explain(rules.nameOf(name), it.path())));
