@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.lab.SearchServer;
 import dev.millrace.targets.opensearch.LiveSearch;
 import dev.millrace.targets.opensearch.SearchTarget;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Repository;
 import dev.millrace.writer.internal.PipelineFormat;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The indexes of the releases that stored no format show which one their pipelines keep. */
 @NeedsServers
+@GuardsData
 class SearchFormatUpgradeTest {
   @TempDir Path folder;
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.sql.FreshDatabase;
 import dev.millrace.table.TableOptions;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Prices and times as text, on a server with the default settings. */
 @NeedsServers
+@GuardsData
 class StyledTextTest extends ConversionFixture {
   private final PostgresSchema place = PostgresSchema.onVersion18();
 

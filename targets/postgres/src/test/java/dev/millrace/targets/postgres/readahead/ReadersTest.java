@@ -9,6 +9,7 @@ import dev.millrace.sql.database.Queries;
 import dev.millrace.targets.postgres.connection.PostgresSession;
 import dev.millrace.targets.postgres.connection.PostgresUrl;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** The role may have 16 connections, of which four must stay free. */
 @NeedsServers
+@SystemTest
 class ReadersTest {
   private static final int SPARE = 12;
 

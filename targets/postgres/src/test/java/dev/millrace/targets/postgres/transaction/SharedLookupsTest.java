@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.lab.Lab;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** A sequence shows how often the server runs a lookup. */
 @NeedsServers
+@SystemTest
 class SharedLookupsTest {
   private final Map<String, String> answers = new TreeMap<>();
   private Connection driver;
