@@ -23,7 +23,7 @@ import dev.millrace.source.mongo.Members;
 import dev.millrace.source.mongo.MongoUri;
 import dev.millrace.source.mongo.ScanningOpener;
 import dev.millrace.source.mongo.SchemaTypes;
-import dev.millrace.source.mongo.UnusedRules;
+import dev.millrace.source.mongo.SourceSampler;
 import dev.millrace.source.mongo.connection.MongoClients;
 import dev.millrace.source.mongo.connection.MongoFailures;
 import dev.millrace.source.mongo.connection.RequestTimes;
@@ -302,7 +302,7 @@ public final class ViewOpener implements SourceOpener {
     try (DeclaredTypes rows = unmasked.types()) {
       return asking(client -> {
         ResolvedViews views = new ResolvedViews(client, request(client, edits));
-        SourceSamples inputs = new UnusedRules(client, views.ofInputs()).samples();
+        SourceSamples inputs = SourceSampler.samplesOf(client, views.ofInputs(), false);
         Map<Namespace, FieldSample> ofViews = new HashMap<>();
         options
             .scope()

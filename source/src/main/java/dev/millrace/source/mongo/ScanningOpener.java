@@ -149,8 +149,8 @@ public final class ScanningOpener implements SourceOpener {
 
   private <T> T sampling(CopyState.Edits edits, Function<SourceSamples, T> question) {
     boolean hasViews = scanning.when() == When.ALWAYS;
-    return withClient(client ->
-        question.apply(new UnusedRules(client, options.edited(edits), hasViews).samples()));
+    return withClient(
+        client -> question.apply(SourceSampler.samplesOf(client, options.edited(edits), hasViews)));
   }
 
   /**

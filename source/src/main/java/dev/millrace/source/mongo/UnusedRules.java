@@ -1,81 +1,59 @@
 package dev.millrace.source.mongo;
 
-import com.mongodb.MongoExecutionTimeoutException;
+import static dev.millrace.source.mongo.SourceNames.ifAllowed;
+
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.model.Aggregates;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Sorts;
-import com.mongodb.connection.ClusterType;
 import dev.millrace.codes.sections.SourceCodes;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Finding;
 import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Nearest;
-import dev.millrace.model.RawValue;
 import dev.millrace.source.PrivateFields.Field;
 import dev.millrace.source.Subset;
 import dev.millrace.source.internal.fields.NamedField;
-import dev.millrace.source.mongo.connection.MongoRefusals;
-import dev.millrace.source.mongo.fields.CollectionSample;
-import dev.millrace.source.mongo.fields.FieldSample;
-import dev.millrace.source.mongo.fields.ScannedView;
-import dev.millrace.source.mongo.fields.SourceSamples;
 import dev.millrace.source.mongo.lookup.PositionCollections;
 import dev.millrace.source.mongo.options.MongoSourceOptions;
 import dev.millrace.source.mongo.options.Scope;
 import dev.millrace.source.mongo.protocol.DocumentReads;
-import dev.millrace.source.mongo.scan.ViewInputs;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.bson.BsonDocument;
-import org.bson.RawBsonDocument;
 import org.bson.conversions.Bson;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Finds names in the configuration that match nothing in MongoDB: a misspelt one has no effect.
  * Skips a check if the MongoDB user lacks the privilege for it.
  */
-public final class UnusedRules {
+final class UnusedRules {
   private static final int SAMPLED_DOCUMENTS = 1_000;
-  private static final int SAMPLED_ROWS = 100;
-  private static final int SAMPLE_SECONDS = 5;
   private static final Bson NEWEST_FIRST = Sorts.descending("_id");
   private static final Bson OLDEST_FIRST = Sorts.ascending("_id");
 
   /** The most collections that are sampled for the types of filters. */
   private static final int MAX_COLLECTIONS = 200;
 
-  private final MongoClient client;
+  private final SourceNames names;
   private final DocumentReads reads;
   private final Scope scope;
   private final Subset subset;
   private final List<Field> fields;
-  private final boolean hasViews;
-  private @Nullable List<Namespace> existing;
 
-  public UnusedRules(MongoClient client, MongoSourceOptions options) {
+  UnusedRules(MongoClient client, MongoSourceOptions options) {
     this(client, options, false);
   }
 
   /**
    * @param hasViews whether the pipeline can read views and time series
    */
-  public UnusedRules(MongoClient client, MongoSourceOptions options, boolean hasViews) {
-    this.hasViews = hasViews;
-    this.client = client;
+  UnusedRules(MongoClient client, MongoSourceOptions options, boolean hasViews) {
+    this.names = new SourceNames(client, options.scope(), hasViews);
     this.reads = DocumentReads.ofSamples(client, options);
     this.scope = options.scope();
     this.subset = options.subset();
@@ -149,7 +127,7 @@ public final class UnusedRules {
 
   private Stream<Namespace> filtered() {
     return subset.filtersAny()
-        ? existing().stream()
+        ? names.existing().stream()
             .filter(name -> scope.includes(name) && subset.of(name).isFiltering())
             .sorted()
         : Stream.empty();
@@ -181,7 +159,7 @@ public final class UnusedRules {
       return List.of();
     }
     return ifAllowed(() -> {
-      List<Namespace> all = all();
+      List<Namespace> all = names.all();
       List<String> unused =
           patterns.stream()
               .filter(pattern -> !scope.isSecondSpelling(pattern, patterns))
@@ -211,7 +189,7 @@ public final class UnusedRules {
   }
 
   private boolean exists(String pattern) {
-    return existing().stream().anyMatch(name -> matches(pattern, name));
+    return names.existing().stream().anyMatch(name -> matches(pattern, name));
   }
 
   /** Reports names in a target's setting that match nothing, with or without their database. */
@@ -223,82 +201,6 @@ public final class UnusedRules {
             (pattern, name) ->
                 NamePattern.matches(pattern, name.collection())
                     || NamePattern.matches(pattern, name.toString())));
-  }
-
-  /** The samples of the pipeline's collections. */
-  public SourceSamples samples() {
-    Map<Namespace, FieldSample> collections =
-        ifAllowed(() -> existing().stream().filter(scope::includes)).stream()
-            .collect(Collectors.toMap(it -> it, it -> new CollectionSample(reads, it)));
-    return new SourceSamples(
-        collections,
-        Map.of(),
-        Set::of,
-        () -> ifAllowed(() -> all().stream()),
-        this::shardKey,
-        this::scannedView);
-  }
-
-  private Set<String> shardKey(Namespace name) {
-    ClusterType type = client.getClusterDescription().getType();
-    if (type != ClusterType.SHARDED && type != ClusterType.LOAD_BALANCED) {
-      return Set.of();
-    }
-    return MongoRefusals.preferred(
-            "reads of config.collections",
-            "it notices a private field in a shard key only at the collection's first change",
-            () ->
-                client
-                    .getDatabase("config")
-                    .getCollection("collections", BsonDocument.class)
-                    .find(Filters.eq(name.toString()))
-                    .first())
-        .map(it -> it.getDocument("key", new BsonDocument()).keySet())
-        .orElse(Set.of());
-  }
-
-  private Optional<ScannedView> scannedView(Namespace name) {
-    if (!hasViews || !scope.named().contains(name)) {
-      return Optional.empty();
-    }
-    return MongoRefusals.unlessRefused(
-            "listCollections in " + name.database(),
-            "a scan leaves out that database",
-            () -> ViewInputs.of(client, name, subset).orElse(null))
-        .map(inputs -> new ScannedView(inputs, () -> firstRows(name)));
-  }
-
-  /**
-   * The search visits every path, for which a {@link CollectionSample} would run the view again.
-   */
-  private List<RawValue> firstRows(Namespace view) {
-    try {
-      return ifAllowed(() ->
-          reads
-              .database(view.database())
-              .getCollection(view.collection(), RawBsonDocument.class)
-              .find()
-              .limit(SAMPLED_ROWS)
-              .maxTime(SAMPLE_SECONDS, TimeUnit.SECONDS)
-              .map(it -> RawValue.of(it))
-              .into(new ArrayList<>())
-              .stream());
-    } catch (MongoExecutionTimeoutException e) {
-      return List.of();
-    }
-  }
-
-  /** The collections, views and time series, also in the databases that the pipeline leaves out. */
-  private List<Namespace> all() {
-    return list(database -> !Scope.isSystemDatabase(database), Filters.empty());
-  }
-
-  private static <T> List<T> ifAllowed(Supplier<Stream<T>> request) {
-    return MongoRefusals.preferred(
-            "a look at the collections",
-            "it cannot warn of settings that match nothing",
-            () -> request.get().toList())
-        .orElse(List.of());
   }
 
   /** A warning for each pattern that matches no collection. */
@@ -320,7 +222,8 @@ public final class UnusedRules {
     return new TreeSet<>(patterns)
         .stream()
             .filter(pattern -> !pattern.equals("*") && !scope.isSecondSpelling(pattern, patterns))
-            .filter(pattern -> existing().stream().noneMatch(name -> matches.test(pattern, name)));
+            .filter(pattern ->
+                names.existing().stream().noneMatch(name -> matches.test(pattern, name)));
   }
 
   private String advice(String pattern) {
@@ -328,7 +231,7 @@ public final class UnusedRules {
     Optional<String> meant =
         pattern.startsWith(prefix + "*")
             ? Optional.of(pattern.substring(prefix.length()))
-            : Nearest.to(pattern, existing().stream().map(scope::nameForPatterns).toList());
+            : Nearest.to(pattern, names.existing().stream().map(scope::nameForPatterns).toList());
     return meant
         .map("did you mean %s?"::formatted)
         .orElse("correct it, unless the collection is created later");
@@ -359,33 +262,5 @@ public final class UnusedRules {
                     Aggregates.count()))
             .first()
         != null;
-  }
-
-  private List<Namespace> existing() {
-    if (existing == null) {
-      existing =
-          list(
-              scope::includesDatabase,
-              hasViews ? Filters.empty() : Filters.eq("type", "collection"));
-    }
-    return existing;
-  }
-
-  private List<Namespace> list(Predicate<String> databases, Bson kinds) {
-    String only = scope.database();
-    List<Namespace> names = new ArrayList<>();
-    for (String database :
-        only != null ? List.of(only) : client.listDatabaseNames().into(new ArrayList<>())) {
-      if (databases.test(database)) {
-        client
-            .getDatabase(database)
-            .listCollectionNames()
-            .authorizedCollections(true)
-            .filter(kinds)
-            .map(name -> new Namespace(database, name))
-            .into(names);
-      }
-    }
-    return names;
   }
 }
