@@ -1,12 +1,25 @@
 package dev.millrace.views;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.MongoNamespace;
+import com.mongodb.client.model.Filters;
+import com.mongodb.client.model.Updates;
+import dev.millrace.lab.JetStreamImage;
+import dev.millrace.lab.Lab;
 import dev.millrace.lab.MongoDeployment;
+import dev.millrace.lab.NatsClients;
 import dev.millrace.lab.ShardedCluster;
 import dev.millrace.lab.TcpProxy;
+import dev.millrace.targets.nats.message.MessageHeader;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.SystemTest;
+import io.nats.client.Connection;
+import io.nats.client.Nats;
+import io.nats.client.StreamContext;
+import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
@@ -49,6 +62,47 @@ class ShardedViewsTest extends ViewScenario {
     delete("lines", 38);
     awaitEqualTables();
     assertThat(furtherSnapshots()).isEmpty();
+  }
+
+  @Test
+  @GuardsData
+  void publishesNoShardKeyInItsPositionsAndResumesFromThem() throws Exception {
+    cluster.createDatabase(database);
+    cluster.shardCollection(
+        new MongoNamespace(database, "customers"), "email", List.of("canary@2"));
+    fillShop();
+    configure("{type: nats, url: '%s', stream: %s}".formatted(Lab.nats().url(), database));
+    startAndAwaitSnapshots();
+
+    for (int round = 0; round < 3; round++) {
+      collection("customers").updateMany(Filters.empty(), Updates.set("name", "running " + round));
+      awaitCommit();
+      stop();
+      collection("customers").updateMany(Filters.empty(), Updates.set("city", round));
+      start();
+    }
+    awaitCommit();
+
+    assertEqualsViews(JetStreamImage.read(Lab.nats().url(), database));
+    String inTokens = HexFormat.of().withUpperCase().formatHex("canary".getBytes(UTF_8));
+    assertThat(publishedStates()).isNotEmpty().noneMatch(it -> it.contains(inTokens));
+  }
+
+  private List<String> publishedStates() throws Exception {
+    Connection nats = Nats.connect(NatsClients.options().server(Lab.nats().url()).build());
+    try {
+      StreamContext stream = nats.getStreamContext(database);
+      long last = stream.getStreamInfo().getStreamState().getLastSequence();
+      List<String> states = new ArrayList<>();
+      for (long sequence = 1; sequence <= last; sequence++) {
+        Optional.ofNullable(stream.getMessage(sequence).getHeaders())
+            .map(it -> it.getFirst(MessageHeader.STATE))
+            .ifPresent(states::add);
+      }
+      return states;
+    } finally {
+      nats.close();
+    }
   }
 
   @Test

@@ -3,6 +3,7 @@ package dev.millrace.views;
 import dev.millrace.model.Batch;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Position;
+import dev.millrace.views.plan.Topology;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
@@ -29,11 +30,13 @@ final class HeldPosition {
   private record Candidate(Position through, long lastEvent) {}
 
   private final Deque<Candidate> candidates = new ArrayDeque<>();
+  private final boolean isSharded;
   private Position resumePosition;
   private long lastEvent;
   private long frontier = ClusterTime.NONE;
 
-  HeldPosition(Position opened) {
+  HeldPosition(Position opened, Topology topology) {
+    isSharded = topology == Topology.SHARDED;
     resumePosition = opened;
     lastEvent = opened.clusterTime();
   }
@@ -53,8 +56,18 @@ final class HeldPosition {
               || candidates.size() == MAX_CANDIDATES)) {
         candidates.removeLast();
       }
-      candidates.add(new Candidate(through, lastEvent));
+      candidates.add(new Candidate(isSharded ? withoutShardKey(through) : through, lastEvent));
     }
+  }
+
+  /**
+   * An event's token contains the shard key, which may be private, and NATS publishes each
+   * position. Without the key, a start repeats the events of one cluster time, which only computes
+   * their rows again.
+   */
+  private Position withoutShardKey(Position through) {
+    Position earlier = through.withoutDocumentKey();
+    return earlier.compareTo(resumePosition) > 0 ? earlier : resumePosition;
   }
 
   /** The position that {@link #before} has last returned. */

@@ -118,7 +118,7 @@ public final class ViewSource extends ViewStream {
     remembered = new RememberedViews(views, rules, true);
     factory = new ViewFollowers(client, views, rules);
     keys = factory.newKeyReads();
-    position = new HeldPosition(stream.opened());
+    position = new HeldPosition(stream.opened(), views.topology());
     followers =
         views.usable().values().stream()
             .map(it -> compares ? factory.comparing(it) : factory.delivering(it, remembered))
