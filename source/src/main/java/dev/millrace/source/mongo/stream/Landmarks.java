@@ -75,7 +75,8 @@ public final class Landmarks {
 
   public Landmarks(MongoSource.Context context) {
     this.context = context;
-    this.client = context.client();
+    // Behind a load balancer, only this client reaches the same mongos for each getMore.
+    this.client = context.cursorClient();
     this.isSharded = context.facts().isSharded();
   }
 
