@@ -12,6 +12,7 @@ import dev.millrace.bench.setup.Orders;
 import dev.millrace.bench.setup.UsageException;
 import dev.millrace.lab.Folders;
 import dev.millrace.lab.MongoServers;
+import dev.millrace.targets.crate.tables.TableDefinition;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -106,8 +107,7 @@ public final class CrateBench {
     orders.insert(documents);
     costs.put("snapshot", copy(mongo, name, documents));
     String definition = crate.rows("SHOW CREATE TABLE " + own).at("/0/0").asString();
-    crate.rows(
-        "CREATE TABLE %s (%s".formatted(peer, definition.substring(definition.indexOf('\n'))));
+    crate.rows(new TableDefinition(definition).named(peer));
     costs.put("ready", send(new ReadyRows(crate, own, "true", peer), peer, documents));
 
     String isChanged =
