@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.bson.conversions.Bson;
 import org.jspecify.annotations.Nullable;
 
-/** Lists the names in MongoDB, with which checks compare a pipeline's settings. */
+/** Lists the source's collections, so that a check can find settings that match none of them. */
 final class SourceNames {
   private final MongoClient client;
   private final Scope scope;
@@ -29,7 +29,7 @@ final class SourceNames {
     this.hasViews = hasViews;
   }
 
-  /** Returns nothing if the MongoDB user lacks a privilege for the request. */
+  /** Returns an empty list if MongoDB rejects the request. Throws if a retry may help. */
   static <T> List<T> ifAllowed(Supplier<Stream<T>> request) {
     return MongoRefusals.preferred(
             "a look at the collections",
@@ -38,12 +38,18 @@ final class SourceNames {
         .orElse(List.of());
   }
 
-  /** The collections, views and time series, also in the databases that the pipeline leaves out. */
+  /**
+   * Lists collections, views and time series. For a pipeline of several databases, that includes
+   * the databases that it leaves out.
+   */
   List<Namespace> all() {
     return list(database -> !Scope.isSystemDatabase(database), Filters.empty());
   }
 
-  /** What the pipeline's databases have, and it could read. MongoDB is asked only once. */
+  /**
+   * Lists the collections of the pipeline's databases, and their views and time series if the
+   * pipeline can read those. Later calls return the first call's result.
+   */
   List<Namespace> existing() {
     if (existing == null) {
       existing =

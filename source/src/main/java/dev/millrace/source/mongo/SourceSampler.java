@@ -28,7 +28,6 @@ import java.util.stream.Collectors;
 import org.bson.BsonDocument;
 import org.bson.RawBsonDocument;
 
-/** Takes the {@link SourceSamples} of a pipeline's collections from MongoDB. */
 public final class SourceSampler {
   private static final int SAMPLED_ROWS = 100;
   private static final int SAMPLE_SECONDS = 5;

@@ -211,7 +211,7 @@ public final class PrivacyHolds implements Holds {
         });
   }
 
-  /** Holds the collection back if its shard key has a hidden field, and returns whether it has. */
+  /** Holds the collection back and returns true if a hidden field is part of its shard key. */
   private boolean holdIfRevealing(Namespace name, Collection<String> shardKey) {
     Optional<Doubt> doubt = rules.aboutShardKey(name, shardKey);
     doubt.ifPresent(it -> hold(Set.of(name), it, it.explain(rules.nameOf(name), it.path())));
