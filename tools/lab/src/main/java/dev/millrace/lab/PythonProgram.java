@@ -16,9 +16,12 @@ import java.util.List;
  * @param command the file in the environment's {@code bin} that starts it
  */
 public record PythonProgram(String project, String version, List<String> more, String command) {
-  /** Singer's tap for MongoDB; it pins all that it needs itself. */
+  /**
+   * Singer's tap for MongoDB; it pins all that it needs itself. For a new Python, the only wheel of
+   * that simplejson lacks the C encoder, which would slow the tap down in benchmarks.
+   */
   public static final PythonProgram TAP_MONGODB =
-      new PythonProgram("tap-mongodb", "3.3.0", List.of(), "tap-mongodb");
+      new PythonProgram("tap-mongodb", "3.3.0", List.of("--no-binary=simplejson"), "tap-mongodb");
 
   /** Written last: an environment without it was never finished. */
   private static final String READY = "millrace-ready";
