@@ -127,6 +127,11 @@ public record Position(String data, @Nullable BsonBinary typeBits) implements Co
         null);
   }
 
+  /** Returns this position, or the other if that is later. */
+  public Position orLater(Position other) {
+    return other.compareTo(this) > 0 ? other : this;
+  }
+
   /** Compares by the order of the change stream. */
   @Override
   public int compareTo(Position other) {

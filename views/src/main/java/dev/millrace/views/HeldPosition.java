@@ -66,8 +66,7 @@ final class HeldPosition {
    * their rows again.
    */
   private Position withoutShardKey(Position through) {
-    Position earlier = through.withoutDocumentKey();
-    return earlier.compareTo(resumePosition) > 0 ? earlier : resumePosition;
+    return resumePosition.orLater(through.withoutDocumentKey());
   }
 
   /** The position that {@link #before} has last returned. */

@@ -387,7 +387,7 @@ public final class Sequencer {
       return;
     }
     advancePastLastEvent();
-    emittedThrough = through.compareTo(emittedThrough) > 0 ? through : emittedThrough;
+    emittedThrough = emittedThrough.orLater(through);
     long frontier = batch.frontier();
     watermarks.advanceFrontier(frontier);
     covered = ClusterTime.later(covered, ClusterTime.before(frontier));
@@ -528,8 +528,7 @@ public final class Sequencer {
     if (newest != null) {
       last = null;
       baseCheckpoint = baseCheckpoint.reaching(Landmark.of(newest.event()));
-      Position position = newest.event().position();
-      emittedThrough = position.compareTo(emittedThrough) > 0 ? position : emittedThrough;
+      emittedThrough = emittedThrough.orLater(newest.event().position());
       covered = ClusterTime.later(covered, ClusterTime.before(newest.event().clusterTime()));
     }
   }

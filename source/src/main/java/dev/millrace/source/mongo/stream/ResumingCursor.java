@@ -21,6 +21,7 @@ import dev.millrace.source.mongo.protocol.StreamCommands;
 import dev.millrace.source.mongo.protocol.StreamCommands.From;
 import dev.millrace.source.mongo.protocol.UnsupportedQueryException;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.DoubleSupplier;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +70,7 @@ final class ResumingCursor {
   private final String databaseName;
   private final StreamCommands commands;
   private final ImageWatch images;
+  private final ForeignTokens foreignTokens;
 
   /** Detects a stream that is silent because MongoDB cannot report changes. */
   private final StreamWatch watch;
@@ -156,6 +158,8 @@ final class ResumingCursor {
     this.secondary = readers.secondary();
     this.stream = open(secondary == null ? from : secondary.start(from, facts), false);
     this.skipThrough = skipThrough != null ? skipThrough : resumedAfter;
+    this.foreignTokens =
+        new ForeignTokens(options.scope(), Objects.requireNonNullElse(skipThrough, stream.at()));
   }
 
   /** The position from which reading continues. */
@@ -236,7 +240,7 @@ final class ResumingCursor {
       return switch (stream) {
         case Stream.ToOpen closed -> {
           stream = open(new From.After(closed.at()), closed.slim());
-          yield new EmptyBatch(notBeforeDelivered(closed.at()), ClusterTime.NONE, facts.now());
+          yield new EmptyBatch(reported(closed.at()), ClusterTime.NONE, facts.now());
         }
         case Stream.Open open ->
             images.findsImagesAtStart() ? readAgainWithImages() : read(open, waitMillis);
@@ -265,7 +269,7 @@ final class ResumingCursor {
     Position at = reply.position();
     BsonTimestamp sourceTime =
         secondary == null ? reply.newestTime() : secondary.sourceTime(reply, at);
-    noteTransaction(reply, at);
+    noteEvents(reply, at);
     boolean hasPassedLargeEvent = open.slim() && hasSlimmedEvent(reply);
     if (reply.cursorId == 0) {
       LOG.info(
@@ -282,12 +286,12 @@ final class ResumingCursor {
     lastPollEnd = endOf(reply, limit);
     if (!reply.hasDocuments()) {
       watch.quiet(at, client);
-      return new EmptyBatch(notBeforeDelivered(at), frontier(at, reply.cursorId != 0), sourceTime);
+      return new EmptyBatch(reported(at), frontier(at, reply.cursorId != 0), sourceTime);
     }
     Position through = stream.at();
     lookup.wasRead(reply);
     ReplyEvents events =
-        new ReplyEvents(reply, notBeforeDelivered(through), decoder, skipThrough, sourceTime);
+        new ReplyEvents(reply, reported(through), decoder, skipThrough, sourceTime);
     if (skipThrough != null
         && !ChangeDecoder.isAtOrBefore(reply.bytes, lastOffset(reply), skipThrough)) {
       skipThrough = null;
@@ -341,10 +345,10 @@ final class ResumingCursor {
         : batchSize;
   }
 
-  /** Keeps the position from moving back while delivered events are skipped. */
-  private Position notBeforeDelivered(Position at) {
-    Position skipped = skipThrough;
-    return skipped != null && skipped.compareTo(at) > 0 ? skipped : at;
+  /** The position for a batch. It does not move back while delivered events are skipped. */
+  private Position reported(Position at) {
+    Position position = foreignTokens.positionFor(at);
+    return skipThrough == null ? position : position.orLater(skipThrough);
   }
 
   /**
@@ -356,9 +360,10 @@ final class ResumingCursor {
     return openTransactionTime == ClusterTime.NONE || facts.isSharded() ? Long.MAX_VALUE : 1;
   }
 
-  private void noteTransaction(RawReply reply, Position at) {
+  private void noteEvents(RawReply reply, Position at) {
     if (reply.hasDocuments()) {
       EventFields last = new EventFields(reply.bytes, lastOffset(reply));
+      foreignTokens.read(reply, last);
       openTransactionTime = last.inTransaction ? last.token().clusterTime() : ClusterTime.NONE;
     } else if (ClusterTime.isAfter(frontier(at, reply.cursorId != 0), openTransactionTime)) {
       openTransactionTime = ClusterTime.NONE;
@@ -388,14 +393,14 @@ final class ResumingCursor {
     if (code == MongoFailures.SHARD_ADDED) {
       LOG.info("a shard was added to the cluster; opening the change stream again");
       stream = new Stream.ToOpen(open.at(), open.slim());
-      return new EmptyBatch(notBeforeDelivered(open.at()), ClusterTime.NONE, facts.now());
+      return new EmptyBatch(reported(open.at()), ClusterTime.NONE, facts.now());
     }
     if (code == MongoFailures.BSON_OBJECT_TOO_LARGE && !open.slim()) {
       LOG.info(
           "a change after position {} is larger than 16 MB; reading it without its pre-image and post-image",
           open.at().withoutDocumentKey());
       stream = new Stream.ToOpen(open.at(), true);
-      return new EmptyBatch(open.at(), ClusterTime.NONE, facts.now());
+      return new EmptyBatch(reported(open.at()), ClusterTime.NONE, facts.now());
     }
     if (code == MongoFailures.BSON_OBJECT_TOO_LARGE) {
       throw Failure.fatal(
@@ -409,9 +414,9 @@ final class ResumingCursor {
     if (code == MongoFailures.CHANGE_STREAM_FATAL && open.at().equals(resumedAfter)) {
       LOG.info(
           "MongoDB does not find the resume token in this change stream; opening it at the cluster time of the token");
-      skipThrough = open.at();
+      skipThrough = reported(open.at());
       stream = open(new From.Time(new BsonTimestamp(open.at().clusterTime())), open.slim());
-      return new EmptyBatch(open.at(), ClusterTime.NONE, facts.now());
+      return new EmptyBatch(reported(open.at()), ClusterTime.NONE, facts.now());
     }
     // MongoDB has removed oplog entries that the cursor had not read. Report a transient error,
     // because only a restart shows whether the stored resume position is lost too.
