@@ -52,7 +52,7 @@
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Reproducible builds: every archive entry carries this time. -->
-    <project.build.outputTimestamp>2027-01-09T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-10T00:00:00Z</project.build.outputTimestamp>
     <mongodb.version>5.17.0</mongodb.version>
     <slf4j.version>2.0.20</slf4j.version>
     <bouncycastle.version>1.87</bouncycastle.version>
