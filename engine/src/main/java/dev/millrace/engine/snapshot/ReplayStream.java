@@ -64,8 +64,8 @@ public final class ReplayStream implements AutoCloseable {
     Position through = last == null ? after : last.event().position();
     unfinished = bytes > maxBytes ? reply : null;
     Position end = unfinished == null ? reply.batch().through() : null;
-    if (end != null && end.compareTo(through) > 0) {
-      through = end;
+    if (end != null) {
+      through = through.orLater(end);
     }
     reached = through;
     return new Page(collections, after, events, through);

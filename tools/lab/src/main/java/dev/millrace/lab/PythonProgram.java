@@ -17,8 +17,9 @@ import java.util.List;
  */
 public record PythonProgram(String project, String version, List<String> more, String command) {
   /**
-   * Singer's tap for MongoDB; it pins all that it needs itself. For a new Python, the only wheel of
-   * that simplejson lacks the C encoder, which would slow the tap down in benchmarks.
+   * Singer's tap for MongoDB; it pins all that it needs itself. Its simplejson is built from
+   * source, because the wheel for a new Python lacks the C encoder, which would distort the
+   * benchmark.
    */
   public static final PythonProgram TAP_MONGODB =
       new PythonProgram("tap-mongodb", "3.3.0", List.of("--no-binary=simplejson"), "tap-mongodb");

@@ -12,9 +12,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the resume tokens of documents outside the scope from becoming positions. The server does
- * not filter every such event, and its token contains the document's {@code _id} and shard key.
- * These may be secret, like the id of a session, and targets store or publish each position.
+ * Keeps the resume tokens of foreign events from becoming positions. An event is foreign if it
+ * changes a document of a collection that the pipeline does not follow. The server does not filter
+ * every such event, and its token contains the document's {@code _id} and shard key. These may be
+ * secret, like the id of a session, and targets store or publish each position.
  */
 final class ForeignTokens {
   private final Scope scope;
@@ -22,7 +23,7 @@ final class ForeignTokens {
   /** Caches {@link Scope#includes}, which tests every pattern, for one reply. */
   private final Map<Namespace, Boolean> included = new HashMap<>();
 
-  /** The position after the newest event that is not foreign; at first, where reading began. */
+  /** The token of the newest event that is not foreign, or else the stream's start position. */
   private Position lastOwn;
 
   /** The token of the newest event, if that is foreign. */
@@ -33,7 +34,7 @@ final class ForeignTokens {
     this.lastOwn = opened;
   }
 
-  /** Notes the events of the next reply, of which {@code last} is the last. */
+  /** Call this for each reply that has events, in order. {@code last} is the reply's last event. */
   void read(RawReply reply, EventFields last) {
     included.clear();
     if (!isLaterFragment(last) && !isForeign(last)) {
@@ -73,7 +74,10 @@ final class ForeignTokens {
         && !included.computeIfAbsent(event.namespace(event.nsAt), scope::includes);
   }
 
-  /** The server puts the smallest fields of a split event, such as {@code ns}, first. */
+  /**
+   * MongoDB splits an event over 16 MB into fragments, and puts small fields such as {@code ns}
+   * into the first. So the later ones do not name their collection.
+   */
   private static boolean isLaterFragment(EventFields event) {
     return event.splitAt != 0 && event.nsAt == 0;
   }

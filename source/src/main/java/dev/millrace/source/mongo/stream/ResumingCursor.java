@@ -345,7 +345,10 @@ final class ResumingCursor {
         : batchSize;
   }
 
-  /** The position for a batch. It does not move back while delivered events are skipped. */
+  /**
+   * Returns the resume position for a batch that ends at this token. It has no key of a foreign
+   * document, and does not move back while MongoDB repeats events that were already delivered.
+   */
   private Position reported(Position at) {
     Position position = foreignTokens.positionFor(at);
     return skipThrough == null ? position : position.orLater(skipThrough);
