@@ -34,6 +34,9 @@ import picocli.CommandLine.Option;
 public final class ConformanceCommand extends CommandGroup {
   private static final int NODES = 3;
 
+  /** The specification's tests of {@code clientBulkWrite} would be skipped on an older server. */
+  private static final String MONGODB = "8.0";
+
   private final Console console;
 
   public ConformanceCommand(Console console) {
@@ -60,7 +63,7 @@ public final class ConformanceCommand extends CommandGroup {
               names = "--uri",
               paramLabel = "URI",
               description = {
-                "Connection string of a deployment for tests. Start each member with --setParameter enableTestCommands=1. Default: a temporary replica set with three members."
+                "Connection string of a deployment for tests. Start each member with --setParameter enableTestCommands=1. Default: a temporary replica set with three members and a login."
               })
           @Nullable String uri,
       @Option(
@@ -104,14 +107,29 @@ public final class ConformanceCommand extends CommandGroup {
       return run(uri, options);
     }
     try (MongoServers servers =
-        MongoServers.builder()
-            .binary(new Binaries(console.environment(), console.err()::println).mongod())
-            .nodes(NODES)
-            .quickElections()
-            .start()) {
+        MongoServers.builder().binary(mongod()).nodes(NODES).quickElections().auth().start()) {
       return run(servers.uri(), options);
     } catch (ServerUnavailable e) {
       throw new CommandFailure(ExitCode.UNREACHABLE, e.code(), e.sentence());
+    }
+  }
+
+  /**
+   * Returns the mongod that the user has chosen, whatever its version, or else {@link #MONGODB}.
+   */
+  private Path mongod() {
+    Binaries binaries = new Binaries(console.environment(), console.err()::println);
+    if (!console.environment().getOrDefault("MONGOD", "").isEmpty()
+        || !System.getProperty("mongod.version", "").isEmpty()) {
+      return binaries.mongod();
+    }
+    try {
+      return binaries.mongod(MONGODB);
+    } catch (ServerUnavailable e) {
+      // A machine that cannot download it may have another version.
+      Path other = binaries.mongod();
+      console.err().println("Using %s, which may skip tests. %s".formatted(other, e.sentence()));
+      return other;
     }
   }
 

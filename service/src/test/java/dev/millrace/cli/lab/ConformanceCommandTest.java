@@ -7,6 +7,7 @@ import com.mongodb.client.MongoDatabase;
 import dev.millrace.cli.Main;
 import dev.millrace.cli.Ran;
 import dev.millrace.cli.common.ExitCode;
+import dev.millrace.lab.Binaries;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.QuickJvm;
 import dev.millrace.testing.NeedsServers;
@@ -16,8 +17,10 @@ import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterAll;
@@ -27,7 +30,7 @@ import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 import org.w3c.dom.Element;
 
-/** On a real set of three, as a user runs it. */
+/** Runs the command as a user does. Most tests share a replica set of one member with a login. */
 @NeedsServers
 class ConformanceCommandTest {
   private static final String SUITE = "RETRYABLE_WRITES_TESTS";
@@ -37,7 +40,7 @@ class ConformanceCommandTest {
 
   @BeforeAll
   static void start() {
-    servers = MongoServers.builder().nodes(3).quickElections().start();
+    servers = MongoServers.builder().auth().start();
   }
 
   @AfterAll
@@ -55,14 +58,101 @@ class ConformanceCommandTest {
     return ran.out().lines().toList().getLast();
   }
 
+  /** Without {@code --uri}, the command starts a replica set of its own. */
+  private static Ran runAlone(Map<String, String> environment, String... more) {
+    List<String> line = new ArrayList<>(List.of("conformance", "retryable-writes"));
+    line.addAll(List.of(more));
+    return Ran.with(environment, line);
+  }
+
+  /** The test in login.yml fails if its client did not send its appName. */
   @Test
-  void builtInTestsPassAndRemoveTheirDatabase() {
-    Ran ran = run(servers.uri());
+  void someBuiltInTestsPassAndRemoveTheirDatabase() {
+    Ran ran = run(servers.uri(), "--only", "^login.yml|^delete.yml: deleteOne: its reply");
 
     assertThat(ran.code()).as(ran.out() + ran.err()).isEqualTo(ExitCode.OK);
-    assertThat(lastLine(ran)).matches("\\d+ tests: \\d+ passed, 0 failed, 3 skipped");
+    assertThat(lastLine(ran)).isEqualTo("2 tests: 2 passed, 0 failed, 0 skipped");
     assertThat(servers.client().listDatabaseNames())
         .containsExactlyInAnyOrder("admin", "config", "local");
+  }
+
+  @Test
+  @SystemTest
+  void allBuiltInTestsPassOnATemporaryMongoDb8WithALogin() {
+    boolean chosen =
+        !System.getenv().getOrDefault("MONGOD", "").isEmpty()
+            || !System.getProperty("mongod.version", "").isEmpty();
+
+    Ran ran = runAlone(System.getenv());
+
+    assertThat(ran.code()).as(ran.out() + ran.err()).isEqualTo(ExitCode.OK);
+    assertThat(ran.out())
+        .startsWith("MongoDB " + (chosen ? Binaries.version(Binaries.system().mongod()) : "8.0."))
+        .contains("passed  login.yml: ");
+    assertThat(lastLine(ran)).matches("\\d+ tests: \\d+ passed, 0 failed, 3 skipped");
+  }
+
+  @Test
+  @SystemTest
+  void startsTheProgramInMongodWhateverItsVersion() throws Exception {
+    Path mongod = failingMongod();
+
+    Ran ran = runAlone(Map.of("MONGOD", mongod.toString()), "--only", "^login.yml");
+
+    assertThat(ran.code()).as(ran.out()).isEqualTo(ExitCode.UNREACHABLE);
+    assertThat(folder.resolve("mongod.started")).exists();
+    assertThat(ran.err()).doesNotContain("may skip tests");
+  }
+
+  /** Writes a script that claims to be MongoDB 6, and ends as soon as it is started. */
+  private Path failingMongod() throws Exception {
+    Path script =
+        Files.writeString(
+            folder.resolve("mongod"),
+            """
+            #!/bin/sh
+            if [ "$1" = --version ]; then echo 'db version v6.0.1'; exit 0; fi
+            : >"$0.started"
+            exit 1
+            """);
+    return Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxr-xr-x"));
+  }
+
+  @Test
+  @SystemTest
+  void clientsGetTheOptionsOfTheirFileAndTestsThatDoNotApplyAreSkipped() throws Exception {
+    Files.writeString(
+        folder.resolve("options.yml"),
+        """
+        schemaVersion: "1.0"
+        createEntities:
+          - client:
+              id: client
+              observeEvents: [commandStartedEvent]
+              uriOptions: {w: 1, journal: true, retryWrites: false, directConnection: true}
+          - database: {id: store, client: client, databaseName: millrace_conformance}
+          - collection: {id: goods, database: store, collectionName: goods}
+        initialData: [{databaseName: millrace_conformance, collectionName: goods, documents: []}]
+        tests:
+          - description: options
+            operations:
+              - {name: insertOne, object: goods, arguments: {document: {_id: nuts}}}
+              - {name: runCommand, object: store, arguments: {command: {ping: 1}}}
+            expectEvents:
+              - client: client
+                events:
+                  - commandStartedEvent:
+                      command: {writeConcern: {w: 1, j: true}, txnNumber: {$$exists: false}}
+                  # The driver adds this read preference only on a direct connection.
+                  - commandStartedEvent: {command: {$readPreference: {mode: primaryPreferred}}}
+          - description: for routers
+            runOnRequirements: [{topologies: [sharded]}]
+            unheardOf: true
+        """);
+
+    Ran ran = run(servers.uri() + "&w=majority", "--tests", folder.toString());
+
+    assertThat(lastLine(ran)).as(ran.out()).isEqualTo("2 tests: 1 passed, 0 failed, 1 skipped");
   }
 
   @Test
@@ -251,11 +341,9 @@ class ConformanceCommandTest {
       disabledReason = "needs a folder with test files of retryable writes in " + SUITE)
   @SystemTest
   void applicableTestsOfTheSpecificationPass() {
-    try (MongoServers withLogin = MongoServers.builder().nodes(3).quickElections().auth().start()) {
-      Ran ran = run(withLogin.uri(), "--tests", System.getenv(SUITE));
+    Ran ran = runAlone(System.getenv(), "--tests", System.getenv(SUITE));
 
-      assertThat(ran.code()).as(ran.out()).isEqualTo(ExitCode.OK);
-      System.out.println(lastLine(ran));
-    }
+    assertThat(ran.code()).as(ran.out()).isEqualTo(ExitCode.OK);
+    System.out.println(lastLine(ran));
   }
 }

@@ -3,11 +3,8 @@ package dev.millrace.conformance;
 import com.mongodb.MongoException;
 import dev.millrace.conformance.Case.Contents;
 import dev.millrace.conformance.Case.Expected;
-import dev.millrace.conformance.Case.Requirement;
 import dev.millrace.conformance.Case.Step;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Collectors;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
@@ -28,25 +25,12 @@ final class CaseRun {
   }
 
   static Verdict run(Case one, Deployment deployment) {
-    Optional<String> unmet =
-        one.requirements().stream().flatMap(any -> unmet(any, deployment).stream()).findFirst();
-    if (unmet.isPresent()) {
-      return new Verdict.Skipped("needs " + unmet.get());
-    }
     // An earlier run may have left fail points on.
     deployment.failPoints().off();
     one.data().forEach(deployment::fill);
     try (Entities entities = new Entities(deployment)) {
       return new CaseRun(deployment, entities).run(one);
     }
-  }
-
-  /** Empty when one of the alternatives is met, or there are none. */
-  private static Optional<String> unmet(List<Requirement> any, Deployment deployment) {
-    List<String> why = any.stream().flatMap(each -> each.unmet(deployment).stream()).toList();
-    return why.isEmpty() || why.size() < any.size()
-        ? Optional.empty()
-        : Optional.of(why.stream().distinct().collect(Collectors.joining(", or ")));
   }
 
   private Verdict run(Case one) {

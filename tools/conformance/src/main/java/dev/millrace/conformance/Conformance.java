@@ -73,7 +73,12 @@ public final class Conformance {
       long begun = System.nanoTime();
       Verdict verdict;
       try {
-        verdict = trial.body().apply(deployment);
+        verdict =
+            trial
+                .requirements()
+                .unmet(deployment.traits())
+                .<Verdict>map(lacking -> new Verdict.Skipped("needs " + lacking))
+                .orElseGet(() -> trial.body().apply(deployment));
       } catch (RuntimeException e) {
         verdict = new Verdict.Failed(String.valueOf(e.getMessage()), List.of());
       }

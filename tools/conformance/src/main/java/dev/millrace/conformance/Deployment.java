@@ -141,31 +141,40 @@ final class Deployment implements AutoCloseable {
   }
 
   private static MongoClientSettings.Builder settings(ConnectionString uri) {
-    return MongoClientSettings.builder()
-        .applyConnectionString(uri)
-        .applyToServerSettings(server ->
-            server
-                .heartbeatFrequency(HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS)
-                .minHeartbeatFrequency(HEARTBEAT_MILLIS / 5, TimeUnit.MILLISECONDS));
+    return withQuickHeartbeats(MongoClientSettings.builder().applyConnectionString(uri));
+  }
+
+  private static MongoClientSettings.Builder withQuickHeartbeats(
+      MongoClientSettings.Builder settings) {
+    return settings.applyToServerSettings(server ->
+        server
+            .heartbeatFrequency(HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS)
+            .minHeartbeatFrequency(HEARTBEAT_MILLIS / 5, TimeUnit.MILLISECONDS));
   }
 
   /**
-   * Returns the settings of a client under test. Retryable writes are on unless the URI disables
-   * them.
+   * Returns the settings of a client under test.
    *
+   * @param options replace those of the URI, but cannot enable retryable writes if it disables them
    * @param allRouters whether to use all routers, or only the one with the fail point
    */
-  MongoClientSettings.Builder underTest(boolean allRouters) {
-    MongoClientSettings.Builder settings = settings(uri);
-    if (!allRouters && topology().equals("sharded")) {
+  MongoClientSettings.Builder underTest(UriOptions options, boolean allRouters) {
+    MongoClientSettings.Builder settings =
+        MongoClientSettings.builder().applyConnectionString(options.addTo(uri));
+    if (!options.has("heartbeatFrequencyMS")) {
+      withQuickHeartbeats(settings);
+    }
+    if (Boolean.FALSE.equals(uri.getRetryWritesValue())) {
+      settings.retryWrites(false);
+    }
+    if (options.isDirect()) {
+      ServerAddress server = topology().equals("replicaset") ? primary() : addresses().getFirst();
+      settings.applyToClusterSettings(
+          cluster -> cluster.hosts(List.of(server)).mode(ClusterConnectionMode.SINGLE));
+    } else if (!allRouters && topology().equals("sharded")) {
       settings.applyToClusterSettings(cluster -> cluster.hosts(List.of(addresses().getFirst())));
     }
     return settings;
-  }
-
-  /** False if the URI disables retryable writes. No test may override that. */
-  boolean retryWrites() {
-    return !Boolean.FALSE.equals(uri.getRetryWritesValue());
   }
 
   /** Connects directly to one member, whatever its state. */
@@ -231,8 +240,8 @@ final class Deployment implements AutoCloseable {
         : hello.containsKey("msg") ? "sharded" : "single";
   }
 
-  boolean auth() {
-    return uri.getCredential() != null;
+  Requirements.Traits traits() {
+    return new Requirements.Traits(version, topology(), uri.getCredential() != null);
   }
 
   FailPoints failPoints() {

@@ -52,8 +52,7 @@ final class Entities implements AutoCloseable {
     MongoClient opened =
         MongoClients.create(
             deployment
-                .underTest(client.allRouters())
-                .retryWrites(client.retryWrites() && deployment.retryWrites())
+                .underTest(client.options(), client.allRouters())
                 .addCommandListener(recorder)
                 .applyToConnectionPoolSettings(pool -> pool.addConnectionPoolListener(recorder))
                 .build());

@@ -1,5 +1,6 @@
 package dev.millrace.conformance;
 
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +17,7 @@ final class Fields {
   private final String of;
   private final BsonDocument document;
   private final Set<String> read = new HashSet<>();
+  private final List<Fields> parts = new ArrayList<>();
 
   /**
    * @param of names the document in messages, such as {@code insertOne}
@@ -71,6 +73,13 @@ final class Fields {
     return find(name).map(Fields::documents).orElse(List.of());
   }
 
+  /** Reads a list of documents, whose unread fields only {@link #finish} of this one refuses. */
+  List<Fields> parts(String name) {
+    List<Fields> found = documents(name).stream().map(each -> new Fields(name, each)).toList();
+    parts.addAll(found);
+    return found;
+  }
+
   List<String> texts(String name) {
     return find(name)
         .map(list -> list.asArray().stream().map(value -> value.asString().getValue()).toList())
@@ -92,6 +101,7 @@ final class Fields {
     if (!left.isEmpty()) {
       throw new NotUnderstood("%s of %s".formatted(String.join(", ", left), of));
     }
+    parts.forEach(Fields::finish);
   }
 
   /** Reads a document whose only field names its kind, such as {@code {insertOne: {…}}}. */

@@ -4,8 +4,8 @@ import com.mongodb.MongoNamespace;
 import dev.millrace.conformance.Case.Contents;
 import dev.millrace.conformance.Case.Entity;
 import dev.millrace.conformance.Case.Expected;
-import dev.millrace.conformance.Case.Requirement;
 import dev.millrace.conformance.Case.Step;
+import dev.millrace.conformance.Requirements.Alternative;
 import dev.millrace.lab.Version;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,24 +26,25 @@ final class LegacyFormat implements TestFiles.Format {
   private static final String CLIENT = "client";
   private static final String COLLECTION = "collection";
 
-  private final List<Requirement> requirements;
   private final List<BsonDocument> data;
 
   /**
-   * @param file the file's top-level fields
+   * @param file the file's top-level fields, whose {@link #requirements} have been read
    */
   LegacyFormat(Fields file) {
     this.data = file.documents("data");
-    this.requirements =
-        file.has("runOn")
-            ? file.documents("runOn").stream().map(LegacyFormat::requirement).toList()
-            : List.of(replicaSet(file));
     file.finish();
   }
 
+  static Requirements requirements(Fields file) {
+    return file.has("runOn")
+        ? UnifiedFormat.requirements(file.parts("runOn"), "topology")
+        : Requirements.anyOf(List.of(replicaSet(file)));
+  }
+
   /** Files of 2018 name no topology, but their description requires a replica set. */
-  private static Requirement replicaSet(Fields file) {
-    return new Requirement(
+  private static Alternative replicaSet(Fields file) {
+    return new Alternative(
         file.findText("minServerVersion").map(Version::in),
         file.findText("maxServerVersion").map(Version::in),
         Set.of("replicaset"),
@@ -51,17 +52,11 @@ final class LegacyFormat implements TestFiles.Format {
         false);
   }
 
-  private static Requirement requirement(BsonDocument runOn) {
-    return UnifiedFormat.requirement(new Fields("runOn", runOn), "topology");
-  }
-
   @Override
   public Case read(Fields test) {
     boolean many = test.flag("useMultipleMongoses", false);
-    Fields options = new Fields("clientOptions", test.documentOrNone("clientOptions"));
-    Entity.Client client =
-        new Entity.Client(CLIENT, options.flag("retryWrites", true), Set.of(), many);
-    options.finish();
+    UriOptions options = UriOptions.of("clientOptions", test.documentOrNone("clientOptions"));
+    Entity.Client client = new Entity.Client(CLIENT, options, Set.of(), many);
     List<Step> steps = new ArrayList<>();
     test.find("failPoint").ifPresent(point -> steps.add(failPoint(point)));
     Fields outcome = new Fields("outcome", test.document("outcome"));
@@ -69,7 +64,6 @@ final class LegacyFormat implements TestFiles.Format {
     List<Contents> after = outcome.find("collection").map(LegacyFormat::contents).stream().toList();
     outcome.finish();
     return new Case(
-        List.of(requirements),
         List.of(new Contents(NAMESPACE, data)),
         List.of(
             client,

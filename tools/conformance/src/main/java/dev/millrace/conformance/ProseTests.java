@@ -107,11 +107,7 @@ final class ProseTests {
     /** Creates the client under test. The caller closes it. */
     MongoClient client(UnaryOperator<MongoClientSettings.Builder> more) {
       return MongoClients.create(
-          more.apply(
-                  deployment
-                      .underTest(false)
-                      .retryWrites(deployment.retryWrites())
-                      .addCommandListener(recorder))
+          more.apply(deployment.underTest(UriOptions.NONE, false).addCommandListener(recorder))
               .build());
     }
 

@@ -25,7 +25,8 @@ final class TestFiles {
           "delete.yml",
           "find-and-modify.yml",
           "bulk-write.yml",
-          "command-construction.yml");
+          "command-construction.yml",
+          "login.yml");
 
   private TestFiles() {}
 
@@ -71,34 +72,52 @@ final class TestFiles {
   }
 
   /**
+   * Reads only the names and requirements of a file's tests. The rest is read when a test runs, so
+   * that a test that does not apply is skipped even if it uses an unsupported feature.
+   *
    * @param name of the file, whose ending says whether it is JSON
    */
   static List<Trial> trials(String name, String text) {
+    Requirements requirements = Requirements.NONE;
     try {
       Fields file =
           new Fields(name, name.endsWith(".json") ? BsonDocument.parse(text) : yaml(text));
-      List<BsonDocument> tests = file.documents("tests");
-      if (tests.isEmpty()) {
+      requirements =
+          isUnified(file) ? UnifiedFormat.requirements(file) : LegacyFormat.requirements(file);
+      List<Trial> trials = new ArrayList<>();
+      for (BsonDocument test : file.documents("tests")) {
+        trials.add(trial(file, requirements, new Fields("test", test)));
+      }
+      if (trials.isEmpty()) {
         throw new Fields.NotUnderstood("a file without tests");
       }
-      Format format = file.has("schemaVersion") ? new UnifiedFormat(file) : new LegacyFormat(file);
-      return tests.stream().map(test -> trial(name, format, test)).toList();
+      return trials;
     } catch (RuntimeException e) {
       // Each parser has its own exceptions, and all have a useful message.
-      return List.of(Trial.unreadable(name, "(the file)", e));
+      return List.of(Trial.unreadable(name, "(the file)", requirements, e));
     }
   }
 
-  private static Trial trial(String file, Format format, BsonDocument test) {
-    Fields fields = new Fields("test", test);
-    String name = fields.text("description");
+  private static boolean isUnified(Fields file) {
+    return file.has("schemaVersion");
+  }
+
+  private static Trial trial(Fields file, Requirements ofFile, Fields test) {
+    String name = test.text("description");
     try {
-      Case read = format.read(fields);
-      fields.finish();
-      return new Trial(file, name, deployment -> CaseRun.run(read, deployment));
+      Requirements all = isUnified(file) ? ofFile.and(UnifiedFormat.requirements(test)) : ofFile;
+      return new Trial(
+          file.of(), name, all, deployment -> CaseRun.run(read(file, test), deployment));
     } catch (RuntimeException e) {
-      return Trial.unreadable(file, name, e);
+      return Trial.unreadable(file.of(), name, ofFile, e);
     }
+  }
+
+  private static Case read(Fields file, Fields test) {
+    Format format = isUnified(file) ? new UnifiedFormat(file) : new LegacyFormat(file);
+    Case read = format.read(test);
+    test.finish();
+    return read;
   }
 
   /**

@@ -5,23 +5,21 @@ import dev.millrace.conformance.Case.Contents;
 import dev.millrace.conformance.Case.Entity;
 import dev.millrace.conformance.Case.Events;
 import dev.millrace.conformance.Case.Expected;
-import dev.millrace.conformance.Case.Requirement;
 import dev.millrace.conformance.Case.Step;
+import dev.millrace.conformance.Requirements.Alternative;
 import dev.millrace.lab.Version;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.bson.BsonDocument;
 
 /** The unified test format, version 1, as far as tests of retryable writes need it. */
 final class UnifiedFormat implements TestFiles.Format {
-  private final List<List<Requirement>> requirements;
   private final List<Entity> entities;
   private final List<Contents> data;
 
   /**
-   * @param file the file's top-level fields
+   * @param file the file's top-level fields, whose {@link #requirements} have been read
    */
   UnifiedFormat(Fields file) {
     if (!file.text("schemaVersion").startsWith("1.")) {
@@ -30,34 +28,31 @@ final class UnifiedFormat implements TestFiles.Format {
     file.find("description");
     // This field only defines YAML anchors.
     file.find("_yamlAnchors");
-    this.requirements = requirements(file);
     this.entities = entities(file.documents("createEntities"));
     this.data = contents(file.documents("initialData"));
     file.finish();
   }
 
-  private static List<List<Requirement>> requirements(Fields of) {
-    return of.has("runOnRequirements")
-        ? List.of(
-            of.documents("runOnRequirements").stream()
-                .map(each -> requirement(new Fields("runOnRequirements", each), "topologies"))
-                .toList())
-        : List.of();
+  /** Reads the requirements of a file or of a test. */
+  static Requirements requirements(Fields of) {
+    return requirements(of.parts("runOnRequirements"), "topologies");
   }
 
   /**
    * @param topologies the name of the field that lists the topologies
    */
-  static Requirement requirement(Fields fields, String topologies) {
-    Requirement requirement =
-        new Requirement(
-            fields.findText("minServerVersion").map(Version::in),
-            fields.findText("maxServerVersion").map(Version::in).map(UnifiedFormat::next),
-            Set.copyOf(fields.texts(topologies)),
-            fields.find("auth").map(value -> value.asBoolean().getValue()),
-            fields.findText("serverless").filter("require"::equals).isPresent());
-    fields.finish();
-    return requirement;
+  static Requirements requirements(List<Fields> alternatives, String topologies) {
+    return Requirements.anyOf(
+        alternatives.stream().map(each -> alternative(each, topologies)).toList());
+  }
+
+  private static Alternative alternative(Fields fields, String topologies) {
+    return new Alternative(
+        fields.findText("minServerVersion").map(Version::in),
+        fields.findText("maxServerVersion").map(Version::in).map(UnifiedFormat::next),
+        Set.copyOf(fields.texts(topologies)),
+        fields.find("auth").map(value -> value.asBoolean().getValue()),
+        fields.findText("serverless").filter("require"::equals).isPresent());
   }
 
   /** Turns an inclusive maximum version into an exclusive one. Patch 99 stands for all patches. */
@@ -102,9 +97,7 @@ final class UnifiedFormat implements TestFiles.Format {
   }
 
   private static Entity client(String id, Fields fields) {
-    Fields options = new Fields("uriOptions", fields.documentOrNone("uriOptions"));
-    boolean retryWrites = options.flag("retryWrites", true);
-    options.finish();
+    UriOptions options = UriOptions.of("uriOptions", fields.documentOrNone("uriOptions"));
     Set<String> observed = Set.copyOf(fields.texts("observeEvents"));
     observed.stream()
         .filter(kind -> !EventRecorder.KINDS.contains(kind))
@@ -112,7 +105,7 @@ final class UnifiedFormat implements TestFiles.Format {
         .ifPresent(kind -> {
           throw new Fields.NotUnderstood("observing " + kind);
         });
-    return new Entity.Client(id, retryWrites, observed, fields.flag("useMultipleMongoses", false));
+    return new Entity.Client(id, options, observed, fields.flag("useMultipleMongoses", false));
   }
 
   private static Optional<Integer> w(Fields collection) {
@@ -128,7 +121,6 @@ final class UnifiedFormat implements TestFiles.Format {
   @Override
   public Case read(Fields test) {
     return new Case(
-        Stream.concat(requirements.stream(), requirements(test).stream()).toList(),
         data,
         entities,
         test.documents("operations").stream().map(UnifiedFormat::step).toList(),

@@ -3,6 +3,8 @@ package dev.millrace.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.millrace.conformance.Requirements.Traits;
+import dev.millrace.lab.Version;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +13,8 @@ import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TestFilesTest {
   private static final String YAML =
@@ -57,6 +61,34 @@ class TestFilesTest {
     assertNotSupported("schemaVersion: '2.0'\n" + YAML, 0, "schemaVersion 2.0 is not supported");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{schemaVersion: '1.0', runOnRequirements: [NEW], createEntities: [{bucket: {id: a}}], tests: [{description: a}]}",
+        "{schemaVersion: '1.0', runOnRequirements: [NEW], createEntities: [{client: {id: a, uriOptions: {colour: red}}}], tests: [{description: a}]}",
+        "{schemaVersion: '2.0', runOnRequirements: [NEW], tests: [{description: a}]}",
+        "{schemaVersion: '1.0', runOnRequirements: [NEW], tests: []}",
+        "{schemaVersion: '1.0', runOnRequirements: [NEW], tests: [{}]}",
+        "{schemaVersion: '1.0', runOnRequirements: [{minServerVersion: '8.0', csfle: true}], tests: [{description: a}]}",
+        "{schemaVersion: '1.0', colour: red, tests: [{description: a, runOnRequirements: [NEW]}]}",
+        "{schemaVersion: '1.0', tests: [{description: a, runOnRequirements: [NEW], colour: red}]}",
+        "{schemaVersion: '1.0', tests: [{description: a, runOnRequirements: [{minServerVersion: '8.0', csfle: true}]}]}",
+        "{runOn: [NEW], colour: red, tests: [{description: a}]}",
+        "{minServerVersion: '8.0', tests: [{description: a, clientOptions: {colour: red}}]}"
+      })
+  void anUnsupportedFeatureFailsATestOnlyIfItsRequirementsAreMet(String file) {
+    Trial trial =
+        TestFiles.trials("a.yml", file.replace("NEW", "{minServerVersion: '8.0'}")).getFirst();
+
+    assertThat(trial.requirements().unmet(replicaSet("7.0"))).hasValue("MongoDB 8.0.0 or newer");
+    assertThat(trial.requirements().unmet(replicaSet("8.0"))).isEmpty();
+    assertThatThrownBy(() -> trial.body().apply(null)).isInstanceOf(Fields.NotUnderstood.class);
+  }
+
+  private static Traits replicaSet(String version) {
+    return new Traits(Version.in(version), "replicaset", false);
+  }
+
   private static void assertNotSupported(String text, int index, String sentence) {
     List<Trial> trials = TestFiles.trials("a.yml", text);
 
@@ -75,12 +107,13 @@ class TestFilesTest {
                    requests: [{name: 'insertOne', arguments: {document: {_id: 1}}}], options: {ordered: false}}},
                  outcome: {error: true, result: {errorLabelsOmit: ['A']}}}
                 """));
-    Fields file =
-        new Fields("file", BsonDocument.parse("{data: [{_id: 0}], minServerVersion: '3.6'}"));
+    Fields file = new Fields("file", BsonDocument.parse("{data: [{_id: 0}]}"));
 
     Case read = new LegacyFormat(file).read(test);
 
-    assertThat(read.entities().getFirst()).extracting("retryWrites").isEqualTo(false);
+    assertThat(read.entities().getFirst())
+        .extracting("options")
+        .isEqualTo(UriOptions.of("uriOptions", BsonDocument.parse("{retryWrites: false}")));
     assertThat(read.steps()).extracting(Case.Step::name).containsExactly("failPoint", "bulkWrite");
     assertThat(read.steps().getLast().arguments())
         .isEqualTo(
