@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -43,22 +44,40 @@ record CacheFolder(Path folder, Consumer<String> progress) {
    */
   Path installed(String name, String program, String announcement, Installation installation)
       throws IOException {
-    Path home = folder.resolve(name);
-    Path binary = home.resolve(program);
-    if (!has(name, program)) {
-      locked(
-          name,
-          () -> {
-            if (!has(name, program)) {
-              report(announcement);
-              Folders.delete(home);
-              installation.into(Files.createDirectory(home));
-              Files.createFile(home.resolve(READY));
-              report("ready: " + binary);
-            }
-          });
-    }
+    Path binary = folder.resolve(name).resolve(program);
+    fill(
+        name,
+        () -> has(name, program),
+        home -> {
+          report(announcement);
+          installation.into(home);
+          report("ready: " + binary);
+        });
     return binary;
+  }
+
+  /** As {@link #installed}, for a library: it reports nothing, and returns the folder. */
+  Path filled(String name, Installation installation) throws IOException {
+    Path home = folder.resolve(name);
+    fill(name, () -> Files.exists(home.resolve(READY)), installation);
+    return home;
+  }
+
+  private void fill(String name, BooleanSupplier isComplete, Installation installation)
+      throws IOException {
+    if (isComplete.getAsBoolean()) {
+      return;
+    }
+    locked(
+        name,
+        () -> {
+          if (!isComplete.getAsBoolean()) {
+            Path home = folder.resolve(name);
+            Folders.delete(home);
+            installation.into(Files.createDirectory(home));
+            Files.createFile(home.resolve(READY));
+          }
+        });
   }
 
   /** Whether {@link #installed} would have nothing to do. */

@@ -1,14 +1,12 @@
 package dev.millrace.lab;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -40,9 +38,6 @@ public record MavenJars(String name, List<String> artifacts, String sha256) {
               "org.apache.logging.log4j:log4j-slf4j-impl:2.25.5"),
           "39d02cd1f8d984851a0cb8021e7a375e872d138e54f4be8334548b4dfd601331");
 
-  private static final String COPY =
-      "org.apache.maven.plugins:maven-dependency-plugin:3.10.0:copy-dependencies";
-
   private String version() {
     return artifacts.getFirst().split(":")[2];
   }
@@ -60,11 +55,14 @@ public record MavenJars(String name, List<String> artifacts, String sha256) {
   Path fetch(Path maven, CacheFolder cache) throws IOException {
     Path folder = folderIn(cache.folder());
     cache.locked(
-        PackageCache.LOCK,
+        DependencyPlugin.LOCK,
         () -> {
           if (!Files.isDirectory(folder)) {
             cache.report("fetching %s %s".formatted(name, version()));
-            Path work = Files.createTempDirectory(cache.folder(), ".fetch-");
+            // This process has the lock, so only a killed process can have left this folder.
+            Path work = cache.folder().resolve(".fetch");
+            Folders.delete(work);
+            Files.createDirectory(work);
             try {
               Files.move(download(maven, work), folder, StandardCopyOption.ATOMIC_MOVE);
             } finally {
@@ -93,28 +91,11 @@ public record MavenJars(String name, List<String> artifacts, String sha256) {
             .formatted(
                 name, artifacts.stream().map(MavenJars::dependency).collect(Collectors.joining())));
     Path jars = work.resolve("jars");
-    Processes.Result result =
-        Processes.run(
-            withOptions(
-                work,
-                maven.toString(),
-                "-B",
-                "-q",
-                COPY,
-                "-DincludeScope=runtime",
-                "-DoutputDirectory=" + jars),
-            work,
-            PackageCache.FETCH_DEADLINE);
-    if (result.status() != 0) {
-      String reason =
-          result
-              .output()
-              .lines()
-              .filter(line -> line.contains("ERROR"))
-              .findFirst()
-              .orElse(result.output());
-      throw new IOException("Maven could not download it: " + reason);
-    }
+    DependencyPlugin.run(
+        maven,
+        work,
+        "copy-dependencies",
+        withOptions(work, "-DincludeScope=runtime", "-DoutputDirectory=" + jars));
     String found = sha256(jars);
     if (!found.equals(sha256)) {
       throw new ServerUnavailable(
@@ -126,8 +107,8 @@ public record MavenJars(String name, List<String> artifacts, String sha256) {
   }
 
   /** Kafka's POMs declare no repositories. Those that others declare are blocked. */
-  private List<String> withOptions(Path work, String... command) throws IOException {
-    List<String> all = new ArrayList<>(List.of(command));
+  private List<String> withOptions(Path work, String... options) throws IOException {
+    List<String> all = new ArrayList<>(List.of(options));
     if (!artifacts.getFirst().startsWith("org.apache.kafka:")) {
       Path settings =
           Files.writeString(
@@ -152,14 +133,10 @@ public record MavenJars(String name, List<String> artifacts, String sha256) {
     StringBuilder lines = new StringBuilder();
     try (Stream<Path> files = Files.list(folder)) {
       for (Path file : files.sorted().toList()) {
-        lines.append("%s %s\n".formatted(file.getFileName(), PackageCache.sha256(file)));
+        lines.append("%s %s\n".formatted(file.getFileName(), Downloads.sha256(file)));
       }
     }
-    try {
-      byte[] text = lines.toString().getBytes(StandardCharsets.UTF_8);
-      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("Every JDK has SHA-256", e);
-    }
+    byte[] text = lines.toString().getBytes(StandardCharsets.UTF_8);
+    return Downloads.sha256(new ByteArrayInputStream(text));
   }
 }

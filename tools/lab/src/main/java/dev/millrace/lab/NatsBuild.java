@@ -19,7 +19,7 @@ final class NatsBuild {
     return canGetGo(host) && !isBuilt(host, DEFAULT_VERSION);
   }
 
-  static boolean isBuilt(Host host, String version) {
+  private static boolean isBuilt(Host host, String version) {
     return host.cache().has("nats-server-" + version, "nats-server");
   }
 
@@ -33,7 +33,8 @@ final class NatsBuild {
       throw new IOException("Go needs a whole version, such as " + DEFAULT_VERSION);
     }
     if (!canGetGo(host) && !isBuilt(host, version)) {
-      throw new IOException("go is not on PATH");
+      throw new IOException(
+          "go is not on PATH, and there is no package of Go for " + host.platform());
     }
     return host.cache()
         .installed(
@@ -67,7 +68,7 @@ final class NatsBuild {
                 "install",
                 MODULE + "@v" + version),
             folder,
-            PackageCache.FETCH_DEADLINE)
+            Downloads.DEADLINE)
         .requireSuccess("go install");
   }
 }

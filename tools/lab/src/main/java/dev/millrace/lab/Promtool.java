@@ -39,7 +39,7 @@ public final class Promtool {
     // In Debian 12, it has no package of its own.
     String script =
         "(apt-get download promtool || apt-get download prometheus) && dpkg -x *.deb . && rm *.deb";
-    Processes.run(List.of("sh", "-c", script), folder, PackageCache.FETCH_DEADLINE)
+    Processes.run(List.of("sh", "-c", script), folder, Downloads.DEADLINE)
         .requireSuccess("apt-get download");
   }
 

@@ -93,7 +93,7 @@ public record PythonProgram(String project, String version, List<String> more, S
   }
 
   private static void run(String what, List<String> line) throws IOException {
-    Processes.run(line, PackageCache.FETCH_DEADLINE).requireSuccess(what);
+    Processes.run(line, Downloads.DEADLINE).requireSuccess(what);
   }
 
   /** If its Python was uninstalled, the environment has a broken link. */

@@ -9,11 +9,9 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
@@ -62,7 +60,7 @@ class BinariesTest {
     Files.createDirectory(folder.resolve("bin"));
     Path postgres = script("bin/postgres", "postgres (PostgreSQL) 14.1");
     script("bin/initdb", "");
-    executable("bin/mvn", "#!/bin/sh\nexit 1\n");
+    executable("bin/python3", "#!/bin/sh\nexit 1\n");
     assertThat(binaries(Map.of("PATH", folder.resolve("bin").toString())).postgres())
         .isEqualTo(postgres);
   }
@@ -81,61 +79,46 @@ class BinariesTest {
   }
 
   @Test
-  void aWheelIsFetchedOnceAndUnpackedExecutable() throws Exception {
-    Path wheel = wheelHolding("bin/thing", "#!/bin/sh\necho v1.2.3\n");
-    Wheel pinned = new Wheel("thing", "1.0", PackageCache.sha256(wheel), "bin/thing", "thing");
+  void aZipIsFetchedOnceAndUnpackedExecutable() throws IOException {
+    MavenZip pinned = new MavenZip("g.h", "thing", "1.0", Downloads.sha256(zipInMaven()));
     List<String> progress = new ArrayList<>();
-    PackageCache cache = new PackageCache(new CacheFolder(folder.resolve("cache"), progress::add));
-    Path pip = pipThatServes(wheel);
-    Path binary = cache.fetch(pinned, into -> pinned.download(pip, into));
+
+    Path binary = pinned.server(host(progress));
+
     assertThat(Binaries.version(binary)).isEqualTo(new Version(1, 2, 3));
-    assertThat(cache.fetch(pinned, into -> pinned.download(pip, into))).isEqualTo(binary);
+    assertThat(pinned.server(host(progress))).isEqualTo(binary);
     assertThat(progress).hasSize(2);
-    try (Stream<Path> left = Files.list(folder.resolve("cache"))) {
-      assertThat(left.map(file -> String.valueOf(file.getFileName())))
-          .containsExactlyInAnyOrder(
-              ".lock", String.valueOf(pinned.folderIn(folder).getFileName()));
-    }
   }
 
   @Test
-  void deletesAWheelWithAnotherChecksum() throws Exception {
-    Path wheel = wheelHolding("bin/thing", "evil");
-    Wheel pinned = new Wheel("thing", "1.0", "00".repeat(32), "bin/thing", "thing");
-    PackageCache cache = new PackageCache(new CacheFolder(folder.resolve("cache"), line -> {}));
-    Path pip = pipThatServes(wheel);
-    assertThatThrownBy(() -> cache.fetch(pinned, into -> pinned.download(pip, into)))
+  void deletesAZipWithAnotherChecksum() throws IOException {
+    zipInMaven();
+    MavenZip pinned = new MavenZip("g.h", "thing", "1.0", "00".repeat(32));
+
+    assertThatThrownBy(() -> pinned.server(host(new ArrayList<>())))
         .isInstanceOfSatisfying(
             ServerUnavailable.class,
             e -> assertThat(e.code()).isEqualTo(ServerUnavailable.WRONG_CHECKSUM));
-    assertThat(Files.exists(pinned.folderIn(folder.resolve("cache")))).isFalse();
+    assertThat(folder.resolve("millrace/thing-1.0")).isEmptyDirectory();
   }
 
-  @Test
-  void aJarIsFetchedByMavenAndItsArchiveUnpacked() throws Exception {
-    Path jar = jarHolding("bin/thing", "#!/bin/sh\necho v1.2.3\n");
-    MavenJar pinned =
-        new MavenJar("g.h", "a", "1.0", PackageCache.sha256(jar), "thing.txz", "bin/thing");
-    Path maven = executable("mvn", "#!/bin/sh\ncp '" + jar + "' \"${5#*=}\"\n");
-    Path byMaven =
-        new PackageCache(new CacheFolder(folder.resolve("cache"), line -> {}))
-            .fetch(pinned, into -> MavenJar.download(pinned, maven, into));
-    assertThat(Binaries.version(byMaven)).isEqualTo(new Version(1, 2, 3));
-    assertThat(Files.exists(pinned.folderIn(folder.resolve("cache")).resolve("thing.txz")))
-        .isFalse();
+  /** Writes a zip with a server, and a script in the place of Maven that delivers it. */
+  private Path zipInMaven() throws IOException {
+    Path file = folder.resolve("thing-1.0.zip");
+    try (OutputStream out = Files.newOutputStream(file);
+        ZipOutputStream zip = new ZipOutputStream(out)) {
+      zip.putNextEntry(new ZipEntry("thing-1.0/bin/thing"));
+      zip.write("#!/bin/sh\necho v1.2.3\n".getBytes(StandardCharsets.UTF_8));
+    }
+    executable("mvn", "#!/bin/sh\ncp '" + file + "' \"${5#*=}\"\n");
+    return file;
   }
 
-  private Path jarHolding(String entry, String text) throws IOException {
-    Path tree = Files.createDirectory(folder.resolve("tree"));
-    Files.createDirectory(tree.resolve("bin"));
-    executable("tree/" + entry, text);
-    Path archive = folder.resolve("thing.txz");
-    Processes.Result tar =
-        Processes.run(
-            List.of("tar", "-cJf", archive.toString(), "-C", tree.toString(), "bin"),
-            Duration.ofMinutes(2));
-    assertThat(tar.status()).as(tar.output()).isZero();
-    return zip("a-1.0.jar", "thing.txz", Files.readAllBytes(archive));
+  private Host host(List<String> progress) {
+    return new Host(
+        Map.of("PATH", folder.toString(), "XDG_CACHE_HOME", folder.toString()),
+        Host.PINNED_PLATFORM,
+        progress::add);
   }
 
   private Binaries binaries(Map<String, String> more) {
@@ -152,25 +135,6 @@ class BinariesTest {
   private Path executable(String name, String text) throws IOException {
     Path file = Files.writeString(folder.resolve(name), text);
     assertThat(file.toFile().setExecutable(true)).isTrue();
-    return file;
-  }
-
-  /** Called as pip is, the folder is the seventh argument. */
-  private Path pipThatServes(Path wheel) throws IOException {
-    return executable("pip", "#!/bin/sh\ncp '" + wheel + "' \"$7\"\n");
-  }
-
-  private Path wheelHolding(String entry, String text) throws IOException {
-    return zip("thing-1.0.whl", entry, text.getBytes(StandardCharsets.UTF_8));
-  }
-
-  private Path zip(String name, String entry, byte[] bytes) throws IOException {
-    Path file = folder.resolve(name);
-    try (OutputStream out = Files.newOutputStream(file);
-        ZipOutputStream zip = new ZipOutputStream(out)) {
-      zip.putNextEntry(new ZipEntry(entry));
-      zip.write(bytes);
-    }
     return file;
   }
 }

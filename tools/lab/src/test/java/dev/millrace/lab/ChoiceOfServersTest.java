@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -108,14 +109,22 @@ class ChoiceOfServersTest {
   }
 
   @Test
-  void triesNoBuildOnceItHasNeededTheWheel() throws IOException {
-    Path cached = Wheel.NATS_SERVER.binaryIn(folder.resolve("millrace"));
-    Files.createDirectories(cached.getParent());
-    Files.move(program("nats-server", "echo 2.14.0"), cached);
-    goThatEndsWith(0);
+  void installsTheCondaInstallerOnlyOnce() throws IOException {
+    // The script of the installer gets the package's folder as its fourth argument.
+    program(
+        "python3",
+        """
+        if [ "$2" = pip ]; then echo pip >>"$0.log"; exit; fi
+        mkdir "$4/bin"
+        cp "$0" "$4/bin/postgres"
+        cp "$0" "$4/bin/mongod"
+        """);
+    Binaries linux = on(Host.PINNED_PLATFORM);
 
-    assertThat(on(Host.PINNED_PLATFORM).mustCompileNatsServer()).isFalse();
-    assertThat(on(Host.PINNED_PLATFORM).natsServer("")).isEqualTo(cached);
+    assertThat(List.of(linux.mongod(""), linux.postgres(), linux.postgres18().orElseThrow()))
+        .doesNotHaveDuplicates()
+        .allSatisfy(it -> assertThat(it).startsWith(folder).isExecutable());
+    assertThat(folder.resolve("python3.log")).hasContent("pip");
   }
 
   private void goThatEndsWith(int status) throws IOException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -48,6 +50,32 @@ class PostgresServerTest {
     assertThatThrownBy(() -> server.createDatabase("postgres"))
         .isInstanceOf(IllegalStateException.class)
         .hasRootCauseInstanceOf(SQLException.class);
+  }
+
+  @Test
+  void knowsTimeZones() throws SQLException {
+    assertThat(
+            ask(
+                Lab.postgres(),
+                "SELECT timestamptz '2026-07-01 12:00Z' AT TIME ZONE 'Europe/Oslo'"))
+        .isEqualTo("2026-07-01 14:00:00");
+  }
+
+  /** This machine may have a library that the lock file lacks, and a user's machine may not. */
+  @Test
+  void theDownloadedServerNeedsOnlyGlibc() throws IOException {
+    Host host = new Host(System.getenv(), Host.thisPlatform(), line -> {});
+    assumeTrue(host.hasPinnedPlatform(), "no PostgreSQL 18");
+    for (String name : List.of("postgres", "initdb")) {
+      Path program = CondaPackage.POSTGRES.program(host, name).toRealPath();
+      Processes.Result libraries =
+          Processes.run(List.of("ldd", program.toString()), Duration.ofMinutes(1));
+
+      assertThat(libraries.output().lines().filter(it -> it.contains("=>")))
+          .filteredOn(it -> !it.contains("/postgresql-"))
+          .isNotEmpty()
+          .allMatch(it -> it.strip().matches("lib(c|m|dl|rt|pthread|resolv)\\.so.*"));
+    }
   }
 
   @Test

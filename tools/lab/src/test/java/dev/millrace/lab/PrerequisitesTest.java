@@ -13,17 +13,18 @@ class PrerequisitesTest {
   @TempDir private Path folder;
 
   @Test
-  void namesAllMissingToolsAtOnce() throws IOException {
-    program("tar", "");
+  void needsPipOnlyForServers() throws IOException {
     program("python3", "echo No module named pip; exit 1");
 
-    assertThat(problemsOn(Host.PINNED_PLATFORM, true)).contains("xz-utils", "python3-pip");
-    assertThat(problemsOn(Host.PINNED_PLATFORM, false)).contains("xz-utils").doesNotContain("pip");
+    assertThat(problemsOn(Host.PINNED_PLATFORM, true)).contains("python3-pip");
+    assertThat(problemsOn(Host.PINNED_PLATFORM, false)).doesNotContain("pip");
   }
 
   @Test
-  void needsNoPythonIfMongodbIsInstalled() throws IOException {
+  void needsNoPythonIfTheServersAreInstalled() throws IOException {
     program("mongod", "echo db version v7.0.2");
+    program("postgres", "echo postgres 14.1");
+    program("initdb", "");
 
     assertThat(problemsOn(Host.PINNED_PLATFORM, true)).doesNotContain("pip");
   }
