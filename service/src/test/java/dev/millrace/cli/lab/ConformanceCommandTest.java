@@ -104,6 +104,24 @@ class ConformanceCommandTest {
     assertThat(ran.err()).doesNotContain("may skip tests");
   }
 
+  /** The download needs Python, which is not on this PATH. */
+  @Test
+  @SystemTest
+  void warnsAndStartsAnInstalledVersionIfMongoDb8CannotBeDownloaded() throws Exception {
+    Path mongod = failingMongod();
+    String chosen = System.clearProperty("mongod.version");
+    try {
+      Ran ran = runAlone(Map.of("PATH", folder.toString(), "XDG_CACHE_HOME", folder.toString()));
+
+      assertThat(ran.err()).contains("Using " + mongod + ", which may skip tests.", "MongoDB 8.0");
+      assertThat(folder.resolve("mongod.started")).exists();
+    } finally {
+      if (chosen != null) {
+        System.setProperty("mongod.version", chosen);
+      }
+    }
+  }
+
   /** Writes a script that claims to be MongoDB 6, and ends as soon as it is started. */
   private Path failingMongod() throws Exception {
     Path script =
