@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.Filters;
+import com.mongodb.client.model.IndexOptions;
+import com.mongodb.client.model.Indexes;
 import com.mongodb.client.model.Updates;
 import dev.millrace.cli.Ran;
 import dev.millrace.cli.run.RunningProgram;
@@ -115,7 +117,6 @@ class SingleDocumentsTest {
     ask(0, "1", "4", "6", "8");
 
     assertThat(verify(1, "--repair", "--id", "4").text()).contains("NOT repaired; dead letter");
-    acceptAll(target);
     Answer repair = verify(0, "--repair", "--id", "3", "--id", "4", "--id", "7");
     assertThat(repair.json().path("repaired").asInt()).isEqualTo(3);
     assertThat(ask(1, "2", "3", "4", "7").states())
@@ -317,32 +318,29 @@ class SingleDocumentsTest {
     assertThat(verify(2, "--repair", "--id", "3").text()).contains("MR-VERIFY-LOG");
   }
 
-  /** Deletes row 2, edits row 3, adds row 7, and makes the target reject the value "bad". */
+  /**
+   * Deletes row 2, edits row 3, and adds row 7. The target then rejects the value "bad" until row 3
+   * is repaired, because that row has it in a unique index. If a test lifted the rejection itself,
+   * the pipeline's automatic retry could deliver a dead letter before the command under test does.
+   */
   private void damage(Target target) throws SQLException {
     if (target == Target.MONGODB) {
       MongoCollection<BsonDocument> rows = copy.getCollection("users", BsonDocument.class);
       rows.deleteOne(Filters.eq(2));
-      rows.updateOne(Filters.eq(3), Updates.set("email", CANARY));
+      rows.updateOne(
+          Filters.eq(3), Updates.combine(Updates.set("email", CANARY), Updates.set("v", "bad")));
       rows.insertOne(user("7"));
-      copy.runCommand(BsonDocument.parse("{collMod: 'users', validator: {v: {$ne: 'bad'}}}"));
+      rows.createIndex(
+          Indexes.ascending("v"),
+          new IndexOptions().unique(true).partialFilterExpression(Filters.eq("v", "bad")));
       return;
     }
     sql(
         target,
         "DELETE FROM users WHERE id = '2'",
-        "UPDATE users SET email = 'canary' WHERE id = '3'",
+        "UPDATE users SET email = 'canary', v = 'bad' WHERE id = '3'",
         "INSERT INTO users (id, document, version) SELECT '7', document, version FROM users WHERE id = '1'",
-        target == Target.POSTGRES
-            ? "ALTER TABLE users ADD CONSTRAINT narrow CHECK (v <> 'bad')"
-            : "CREATE TRIGGER narrow BEFORE INSERT ON users WHEN new.v = 'bad' BEGIN SELECT RAISE(ABORT, 'too narrow'); END");
-  }
-
-  private void acceptAll(Target target) throws SQLException {
-    switch (target) {
-      case MONGODB -> copy.runCommand(BsonDocument.parse("{collMod: 'users', validator: {}}"));
-      case POSTGRES -> sql(target, "ALTER TABLE users DROP CONSTRAINT narrow");
-      case SQLITE -> sql(target, "DROP TRIGGER narrow");
-    }
+        "CREATE UNIQUE INDEX narrow ON users (v) WHERE v = 'bad'");
   }
 
   private Connection connect(Target target) throws SQLException {
