@@ -20,7 +20,10 @@ final class OtherEngines implements AutoCloseable {
           "0.12.0",
           List.of("pyiceberg[pyarrow,sql-sqlite]", "chdb==4.6.0", "duckdb==2.0.1"),
           "python");
-  static final PythonProgram SPARK = new PythonProgram("pyspark", "4.1.3", List.of(), "python");
+
+  /** Its minor version must be that of Iceberg's runtime in {@link #SPARK_JARS}. */
+  static final PythonProgram SPARK = new PythonProgram("pyspark", "4.1.4", List.of(), "python");
+
   private static final MavenJars SPARK_JARS =
       new MavenJars(
           "iceberg-spark",
