@@ -1,7 +1,6 @@
 package dev.millrace.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.Filters;
@@ -9,10 +8,6 @@ import dev.millrace.targets.crate.LiveCrate;
 import dev.millrace.targets.crate.NeedsCrate;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.bson.BsonDocument;
@@ -34,14 +29,8 @@ class CrateUpgradeTest extends UpgradeFixture {
 
   @BeforeAll
   void upgrade(@TempDir Path folder) throws Exception {
-    crate = new LiveCrate(SCHEMA);
-    assumeFalse(
-        crate.query("SELECT version()").toString().contains("CrateDB 5."),
-        "needs CrateDB 6 or newer at CRATEDB_URL");
-    // A test that was killed may have left its tables.
-    crate.tables().forEach(it -> crate.query("DROP TABLE " + crate.quoted(it)));
-    restore("b59a5f04", folder);
-    repeatWrites();
+    restore("b59a5f04", folder, "crate.yaml");
+    crate = RestoredCrate.load(released.file("crate.jsonl"), SCHEMA);
     variables.put("CRATE", LiveCrate.node().toString());
     variables.put("NATIVE", "true");
     millrace("tables", "upgrade", "-p", "converted", "-f", file("crate.yaml"));
@@ -51,25 +40,8 @@ class CrateUpgradeTest extends UpgradeFixture {
     payments.insertOne(payments.find(Filters.eq(0)).first().append("_id", new BsonInt32(7)));
     payments.deleteOne(Filters.eq(1));
     collection("bank", "stores").insertOne(Document.parse("{_id: 1, code: 18, place: [8, 47]}"));
-    start("crate.yaml");
+    start();
     relay.awaitDelivered(now());
-  }
-
-  /** A dump would lose the order in which columns were added, which shows who declared them. */
-  private void repeatWrites() throws Exception {
-    try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
-      for (String body : Files.readAllLines(released.file("crate.jsonl"))) {
-        HttpRequest request =
-            HttpRequest.newBuilder(LiveCrate.node().resolve("/_sql"))
-                .header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString(body))
-                .build();
-        assertThat(http.send(request, HttpResponse.BodyHandlers.ofString()).body())
-            .as(body)
-            .contains("\"rowcount\"")
-            .doesNotContain("\"error");
-      }
-    }
   }
 
   @AfterAll
@@ -77,7 +49,9 @@ class CrateUpgradeTest extends UpgradeFixture {
     if (relay != null) {
       relay.close();
     }
-    crate.close();
+    if (crate != null) {
+      crate.close();
+    }
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.millrace.upgrade;
 
+import dev.millrace.demo.targets.IcebergImage;
 import dev.millrace.lab.Folders;
 import dev.millrace.lab.KafkaServer;
 import dev.millrace.lab.Lab;
@@ -20,12 +21,12 @@ import java.sql.Statement;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.apache.iceberg.aws.s3.S3FileIO;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Servers and files as a released Millrace left them: {@code src/test/resources/fixtures} has them,
@@ -37,13 +38,12 @@ final class Released implements AutoCloseable {
   final MongoServers mongo;
   final NatsServer nats;
 
-  /** Empty for a version without that target. */
-  final Optional<KafkaServer> kafka;
+  /** These two are costly, so they start only if a test needs them. */
+  private @Nullable KafkaServer kafka;
 
-  /** Has the files of Iceberg's tables; empty for a version without them. */
-  final Optional<S3Server> s3;
+  private @Nullable S3Server s3;
 
-  private final String version;
+  final String version;
   private final String database = Lab.freshName("released");
 
   /**
@@ -56,8 +56,6 @@ final class Released implements AutoCloseable {
     unzip("files/", folder);
     mongo = RestoredMongo.start(file("mongodb.bson.gz"), folder);
     nats = startNats();
-    kafka = Files.exists(folder.resolve("kafka")) ? Optional.of(startKafka()) : Optional.empty();
-    s3 = Files.exists(folder.resolve("s3")) ? Optional.of(startS3()) : Optional.empty();
     Lab.postgres().createDatabase(database);
     try (Connection connection = DriverManager.getConnection(postgres());
         Statement statement = connection.createStatement()) {
@@ -85,14 +83,37 @@ final class Released implements AutoCloseable {
     return Lab.postgres().url(database);
   }
 
-  /** What the configuration among the fixtures refers to. */
-  Map<String, String> variables() {
+  KafkaServer kafka() throws IOException {
+    if (kafka == null) {
+      kafka = startKafka();
+    }
+    return kafka;
+  }
+
+  /** Has the files of Iceberg's tables. */
+  S3Server s3() throws IOException {
+    if (s3 == null) {
+      s3 = startS3();
+    }
+    return s3;
+  }
+
+  /** Opens the Iceberg tables of a pipeline whose catalog is {@code PIPELINE.db}. */
+  IcebergImage lake(String pipeline) throws IOException {
+    Map<String, String> properties = new HashMap<>(s3().icebergProperties());
+    properties.put("uri", "jdbc:sqlite:" + folder.resolve(pipeline + ".db"));
+    return IcebergImage.inS3(S3Server.BUCKET + "/warehouse", properties);
+  }
+
+  /** What this configuration among the fixtures refers to. */
+  Map<String, String> variables(String configuration) throws IOException {
+    String text = Files.readString(file(configuration));
     return new HashMap<>(
         Map.of(
             "SOURCE", mongo.uri(),
             "NATS", nats.url(),
-            "KAFKA", kafka.map(KafkaServer::address).orElse(""),
-            "S3", s3.map(S3Server::endpoint).orElse(""),
+            "KAFKA", text.contains("${KAFKA}") ? kafka().address() : "",
+            "S3", text.contains("${S3}") ? s3().endpoint() : "",
             "POSTGRES", Lab.postgres().uri(database),
             "FOLDER", folder.toString(),
             "HTTP_PORT", "0"));
@@ -159,7 +180,11 @@ final class Released implements AutoCloseable {
   public void close() {
     mongo.close();
     nats.close();
-    kafka.ifPresent(KafkaServer::close);
-    s3.ifPresent(S3Server::close);
+    if (kafka != null) {
+      kafka.close();
+    }
+    if (s3 != null) {
+      s3.close();
+    }
   }
 }

@@ -9,14 +9,21 @@ import dev.millrace.cli.Main;
 import dev.millrace.cli.common.Console;
 import dev.millrace.harness.Relay;
 import dev.millrace.lab.Comparison;
+import dev.millrace.lab.PostgresImage;
 import dev.millrace.lab.SinkImage;
+import dev.millrace.lab.SqliteImage;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,6 +31,7 @@ import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
 import org.bson.Document;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.TestInstance;
 import tools.jackson.databind.JsonNode;
@@ -35,18 +43,52 @@ abstract class UpgradeFixture {
   Relay relay;
   Map<String, String> variables;
 
+  /** The file that {@link #start()} and {@link #ask} use. */
+  private String configuration = "millrace.yaml";
+
+  private boolean ownsServers;
+  private @Nullable InfoLog infoLog;
+
   void restore(String version, Path folder) throws IOException, SQLException {
-    released = new Released(version, folder);
-    variables = released.variables();
+    restore(version, folder, configuration);
+  }
+
+  void restore(String version, Path folder, String file) throws IOException, SQLException {
+    use(new Released(version, folder), file);
+    ownsServers = true;
+  }
+
+  /** As {@link #restore}, with servers that the caller closes. */
+  void use(Released shared, String file) throws IOException {
+    released = shared;
+    configuration = file;
+    variables = released.variables(configuration);
   }
 
   void start() {
-    start("millrace.yaml");
-  }
-
-  void start(String configuration) {
     relay = new Relay(released.folder, "upgraded", variables, "run", file(configuration));
     relay.run();
+    usePortOfRelay();
+  }
+
+  void startInThisJvm() {
+    relay = relayFor(configuration);
+    relay.run();
+    usePortOfRelay();
+  }
+
+  /** Returns a Millrace that has not started yet. It runs in this JVM, on a port of its own. */
+  Relay relayFor(String file) {
+    if (infoLog == null) {
+      infoLog = new InfoLog();
+    }
+    Map<String, String> own = new HashMap<>(variables);
+    own.put("HTTP_PORT", "0");
+    return new Relay(released.folder, file, own, "run", file(file)).inThisJvm();
+  }
+
+  /** Lets commands reach {@link #relay}. */
+  void usePortOfRelay() {
     variables.put("HTTP_PORT", relay.page().replaceAll(".*:(\\d+)/", "$1"));
   }
 
@@ -55,7 +97,10 @@ abstract class UpgradeFixture {
     if (relay != null) {
       relay.close();
     }
-    if (released != null) {
+    if (infoLog != null) {
+      infoLog.close();
+    }
+    if (ownsServers) {
       released.close();
     }
   }
@@ -102,7 +147,7 @@ abstract class UpgradeFixture {
 
   String ask(String pipeline, String... words) {
     return millrace(
-        Stream.concat(Stream.of(words), Stream.of("-p", pipeline, "-f", file("millrace.yaml")))
+        Stream.concat(Stream.of(words), Stream.of("-p", pipeline, "-f", file(configuration)))
             .toArray(String[]::new));
   }
 
@@ -129,6 +174,42 @@ abstract class UpgradeFixture {
 
   Path sqliteFile(String name) {
     return released.folder.resolve(name + ".db");
+  }
+
+  SinkImage image(String target, String place) throws Exception {
+    return target.equals("postgres")
+        ? PostgresImage.read(released.postgres(), place)
+        : SqliteImage.read(sqliteFile(place));
+  }
+
+  /** Returns the first column. The place is a schema of PostgreSQL, or a file of SQLite. */
+  List<String> query(String target, String place, String sql) throws SQLException {
+    String url =
+        target.equals("postgres") ? released.postgres() : "jdbc:sqlite:" + sqliteFile(place);
+    try (Connection connection = DriverManager.getConnection(url)) {
+      connection.setSchema(place);
+      try (Statement statement = connection.createStatement();
+          ResultSet row = statement.executeQuery(sql)) {
+        List<String> values = new ArrayList<>();
+        while (row.next()) {
+          values.add(row.getString(1));
+        }
+        return values;
+      }
+    }
+  }
+
+  /** Returns {@code NAME TYPE} for each column, with the database's type in lower case. */
+  List<String> columns(String target, String place, String table) throws SQLException {
+    String sql =
+        target.equals("postgres")
+            ? "SELECT column_name || ' ' || data_type FROM information_schema.columns WHERE table_schema = current_schema AND table_name = '%s'"
+            : "SELECT name || ' ' || lower(type) FROM pragma_table_info('%s')";
+    return query(target, place, sql.formatted(table));
+  }
+
+  static String wholeNumberType(String target) {
+    return target.equals("postgres") ? "numeric" : "integer";
   }
 
   static void assertHas(SinkImage image, MongoDatabase source, String... names) {

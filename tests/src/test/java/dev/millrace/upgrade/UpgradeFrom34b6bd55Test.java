@@ -9,7 +9,6 @@ import com.mongodb.client.model.Updates;
 import dev.millrace.demo.targets.IcebergImage;
 import dev.millrace.harness.Relay;
 import dev.millrace.lab.Comparison;
-import dev.millrace.lab.S3Server;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import java.io.IOException;
@@ -65,7 +64,7 @@ class UpgradeFrom34b6bd55Test extends UpgradeFixture {
     assertThat(pipeline(pipeline).path("events").asLong()).isEqualTo(4);
     assertThat(orders(pipeline).get("kept").getField("version"))
         .isEqualTo(ordersBefore.get(pipeline).get("kept").getField("version"));
-    try (IcebergImage lake = lake(pipeline)) {
+    try (IcebergImage lake = released.lake(pipeline)) {
       Comparison found = Comparison.compare(released.mongo.client(), "shop", lake.read());
       assertThat(found.equal() && found.exactlyOnceInOrder()).as("%s", found).isTrue();
       assertThat(found.documents()).isGreaterThan(100);
@@ -147,9 +146,7 @@ class UpgradeFrom34b6bd55Test extends UpgradeFixture {
   }
 
   private void assertCannotStart(String pipeline) {
-    try (Relay again =
-        new Relay(released.folder, pipeline, released.variables(), "run", file(pipeline + ".yaml"))
-            .inThisJvm()) {
+    try (Relay again = relayFor(pipeline + ".yaml")) {
       again.start();
       assertThat(again.awaitStopped()).contains("MR-MONGODB-CUT-OVER");
     }
@@ -162,15 +159,9 @@ class UpgradeFrom34b6bd55Test extends UpgradeFixture {
         .into(new ArrayList<>());
   }
 
-  private IcebergImage lake(String pipeline) {
-    Map<String, String> properties = new HashMap<>(released.s3.orElseThrow().icebergProperties());
-    properties.put("uri", "jdbc:sqlite:" + released.folder.resolve(pipeline + ".db"));
-    return IcebergImage.inS3(S3Server.BUCKET + "/warehouse", properties);
-  }
-
   private List<Record> rows(String pipeline, String table) throws IOException {
     List<Record> rows = new ArrayList<>();
-    try (IcebergImage lake = lake(pipeline)) {
+    try (IcebergImage lake = released.lake(pipeline)) {
       IcebergImage.forEachRow(
           lake.catalog().loadTable(TableIdentifier.of(pipeline, table)), rows::add);
     }

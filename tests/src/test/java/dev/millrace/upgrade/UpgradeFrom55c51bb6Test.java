@@ -15,6 +15,7 @@ import dev.millrace.lab.SqliteImage;
 import dev.millrace.targets.kafka.CommittedRecords;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -142,7 +143,7 @@ class UpgradeFrom55c51bb6Test extends UpgradeFixture {
 
   /** A proof that cannot be read counts as none, and the message then says that. */
   @Test
-  void aProofIsReadAndShowsThatTheSourceWasRestored() {
+  void aProofIsReadAndShowsThatTheSourceWasRestored() throws IOException {
     try (Relay dryRun =
         command("cutover", "--dry-run", "--quiet-for", "1s", file("rehearsed.yaml"))) {
       dryRun.start();
@@ -176,12 +177,12 @@ class UpgradeFrom55c51bb6Test extends UpgradeFixture {
     }
   }
 
-  private Relay command(String command, String... words) {
-    return new Relay(released.folder, command, released.variables(), command, words);
+  private Relay command(String command, String... words) throws IOException {
+    return new Relay(released.folder, command, released.variables("millrace.yaml"), command, words);
   }
 
   private String brokers() {
-    return released.kafka.orElseThrow().address();
+    return variables.get("KAFKA");
   }
 
   private SinkImage image(String pipeline) throws Exception {

@@ -6,20 +6,12 @@ import static org.awaitility.Awaitility.await;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Updates;
 import dev.millrace.lab.Lab;
-import dev.millrace.lab.PostgresImage;
 import dev.millrace.lab.SearchApi;
 import dev.millrace.lab.SearchServer;
-import dev.millrace.lab.SinkImage;
-import dev.millrace.lab.SqliteImage;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -152,29 +144,6 @@ class UpgradeFrom88459b29Test extends UpgradeFixture {
         .extracting(hit -> hit.path("_id").asString() + " " + hit.at("/_source/name").asString())
         .containsExactlyInAnyOrder("7 changed", "\"7\" old", "\"8\" added");
     assertThat(ask("search", "verify")).contains("\"documents\":3,");
-  }
-
-  private SinkImage image(String target, String place) throws Exception {
-    return target.equals("postgres")
-        ? PostgresImage.read(released.postgres(), place)
-        : SqliteImage.read(sqliteFile(place));
-  }
-
-  /** Returns the first column. The place is a schema of PostgreSQL, or a file of SQLite. */
-  private List<String> query(String target, String place, String sql) throws SQLException {
-    String url =
-        target.equals("postgres") ? released.postgres() : "jdbc:sqlite:" + sqliteFile(place);
-    try (Connection connection = DriverManager.getConnection(url)) {
-      connection.setSchema(place);
-      try (Statement statement = connection.createStatement();
-          ResultSet row = statement.executeQuery(sql)) {
-        List<String> values = new ArrayList<>();
-        while (row.next()) {
-          values.add(row.getString(1));
-        }
-        return values;
-      }
-    }
   }
 
   private JsonNode get(String path) {

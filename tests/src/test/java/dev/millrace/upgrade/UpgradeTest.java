@@ -181,7 +181,7 @@ class UpgradeTest {
     }
 
     private String brokers() {
-      return released.kafka.orElseThrow().address();
+      return variables.get("KAFKA");
     }
 
     /** Each row as its values with spaces between them. */
