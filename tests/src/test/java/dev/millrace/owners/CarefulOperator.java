@@ -229,6 +229,9 @@ final class CarefulOperator implements AutoCloseable {
     }
     assertThat(awaitAdvice()).contains("--overwrite");
     current.startOverwriting().awaitSnapshots();
+    // A table stays suspended until its snapshot begins, and awaitSnapshots() skips such tables.
+    // An archive would get no row of a document that is deleted before the snapshot reads it.
+    awaitStreaming();
   }
 
   private void startUnderNewName() throws IOException {
@@ -272,6 +275,11 @@ final class CarefulOperator implements AutoCloseable {
   private void writeAndCheck() {
     source.write(random);
     awaitRows();
+    awaitStreaming();
+  }
+
+  /** Waits until the pipeline runs, and no collection is suspended or waits for a snapshot. */
+  private void awaitStreaming() {
     patiently()
         .untilAsserted(() -> {
           assertThat(current.state()).isInstanceOf(PipelineState.Running.class);
