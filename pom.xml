@@ -519,7 +519,7 @@
             </execution>
           </executions>
         </plugin>
-        <!-- Compares library and writer with the API of release 1.3.0. A baseline has only the types of library/src/api/types.txt
+        <!-- Compares library and writer with the API of release 2.0.0. A baseline has only the types of library/src/api/types.txt
              and their supertypes, so all other types can change. library/src/api/Shrink.java writes the baselines. -->
         <plugin>
           <groupId>com.github.siom79.japicmp</groupId>
@@ -540,35 +540,6 @@
               <onlyModified>true</onlyModified>
               <excludes>
                 <exclude>*.internal</exclude>
-                <!-- Only `init` asked it, for settings that are defaults now. -->
-                <exclude>dev.millrace.targets.TargetType#recommendedFlags()</exclude>
-                <!-- Traits and parts have replaced these. RemovedMethods refuses a plugin that overrides one. -->
-                <exclude>dev.millrace.sink.SinkDefaults</exclude>
-                <exclude>dev.millrace.targets.TargetDefaults</exclude>
-                <exclude>dev.millrace.embedded.HandlerSink#collections()</exclude>
-                <exclude>dev.millrace.embedded.HandlerSink#keepsCheckpoint()</exclude>
-                <exclude>dev.millrace.embedded.HandlerSink#needsSnapshotMarkers()</exclude>
-                <exclude>dev.millrace.embedded.HandlerSink#newParcel()</exclude>
-                <exclude>dev.millrace.sink.Sink#keepsCheckpoint()</exclude>
-                <exclude>dev.millrace.sink.Sink#movesRenamed()</exclude>
-                <exclude>dev.millrace.sink.Sink#newParcel()</exclude>
-                <exclude>dev.millrace.sink.Sink#rehearse(*,*,*)</exclude>
-                <exclude>dev.millrace.table.TableView#commitDelay()</exclude>
-                <exclude>dev.millrace.table.TableView#keepsDropped()</exclude>
-                <exclude>dev.millrace.targets.Target#check(*,*)</exclude>
-                <exclude>dev.millrace.targets.Target#open(*,*)</exclude>
-                <exclude>dev.millrace.writer.TableTarget#againstSeveralInstances()</exclude>
-                <exclude>dev.millrace.writer.TableTarget#deadLetters(*)</exclude>
-                <exclude>dev.millrace.writer.TableTarget#foreignRows(*,*,*)</exclude>
-                <exclude>dev.millrace.writer.TableTarget#open(*,*)</exclude>
-                <exclude>dev.millrace.writer.TableTarget#tables(*)</exclude>
-                <exclude>dev.millrace.writer.TargetWithTables#canBeAudited()</exclude>
-                <exclude>dev.millrace.writer.TargetWithTables#gathersChanges()</exclude>
-                <exclude>dev.millrace.writer.TargetWithTables#keepsDropped()</exclude>
-                <exclude>dev.millrace.writer.TargetWithTables#lastingSettings()</exclude>
-                <exclude>dev.millrace.writer.TargetWithTables#rowSettings()</exclude>
-                <exclude>dev.millrace.writer.TargetWithTables#softDeletes()</exclude>
-                <exclude>dev.millrace.writer.TargetWithTables#takesOneCollection()</exclude>
               </excludes>
               <!-- Signatures in a baseline name types that are no API, and that may no longer exist. -->
               <ignoreMissingClasses>true</ignoreMissingClasses>
@@ -619,12 +590,6 @@
                     <include>dev.millrace.writer.storage.TableStorage</include>
                     <include>dev.millrace.writer.storage.UserTables</include>
                   </includes>
-                  <!-- Its elements were texts with a mark, and are types now. No guide or example overrides it. -->
-                  <excludes combine.children="append">
-                    <exclude>dev.millrace.table.TableView#missingValues(dev.millrace.model.Namespace,dev.millrace.model.RawValue)</exclude>
-                    <!-- It has a default, but japicmp does not see that in a method that overrides another new one. -->
-                    <exclude>dev.millrace.writer.TableTarget#traits()</exclude>
-                  </excludes>
                   <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
                 </parameter>
               </configuration>

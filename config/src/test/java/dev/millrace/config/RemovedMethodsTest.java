@@ -32,8 +32,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class RemovedMethodsTest {
-  private static final Path BASELINE =
-      Repository.root().resolve("library/src/api/millrace-core-baseline.jar");
+  /** The API of release 1.3.0 without its code, as {@code Shrink} wrote it. */
+  private static final Path OLD_API =
+      Repository.root().resolve("config/src/test/resources/released/api-1.3.0.jar");
 
   private record Configuring(Target target) implements TargetType {
     @Override
@@ -105,7 +106,7 @@ class RemovedMethodsTest {
                     null,
                     "-proc:none",
                     "-cp",
-                    BASELINE.toString(),
+                    OLD_API.toString(),
                     "-d",
                     folder.toString(),
                     source.toString(),
@@ -169,10 +170,10 @@ class RemovedMethodsTest {
                 .collect(Collectors.joining(", ")));
   }
 
-  /** Returns the methods of an interface in the baseline of the API check, with its defaults. */
+  /** Returns the methods of an interface in release 1.3.0, with its defaults. */
   private static List<String> released(String type) throws IOException {
     List<String> signatures = new ArrayList<>();
-    try (ZipFile jar = new ZipFile(BASELINE.toFile())) {
+    try (ZipFile jar = new ZipFile(OLD_API.toFile())) {
       for (ZipEntry entry : Collections.list(jar.entries())) {
         if (entry.getName().matches("dev/millrace/" + type + "(Defaults)?\\.class")) {
           for (MethodModel method :

@@ -33,10 +33,6 @@ class ApiTest {
           .filter(line -> !line.isBlank() && !line.startsWith("#"))
           .toList();
 
-  /** Traits and parts have replaced these. The upgrade guide has the step. */
-  private static final Set<String> REMOVED =
-      Set.of("dev.millrace.sink.SinkDefaults", "dev.millrace.targets.TargetDefaults");
-
   @TempDir Path temporary;
 
   /** japicmp compares the types of the baselines, and does not read the list. */
@@ -55,7 +51,6 @@ class ApiTest {
 
     assertThat(releasedTypes())
         .as("A released type must stay in %s", LIST)
-        .filteredOn(it -> !REMOVED.contains(it))
         .isNotEmpty()
         .isSubsetOf(promised);
   }
