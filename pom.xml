@@ -67,14 +67,17 @@
     <repetitions>skip</repetitions>
     <!-- source, views and library set this to false, so that -Pfull tests them on all versions of MongoDB. -->
     <other.mongodbs.skip>true</other.mongodbs.skip>
+    <!-- The MongoDB to download, unless MONGOD or -Dmongod.version chooses. If empty, it is the lab's default.
+         Modules whose code depends on the version set 8.0, which is a costly debug build. -->
+    <mongod.preferred/>
     <test.heap>768m</test.heap>
     <!-- Whether tests and their servers keep their files in memory, if there is plenty. -->
     <test.in.memory>true</test.in.memory>
     <test.temp.dirs>dev.millrace.testing.TempDirs</test.temp.dirs>
     <!-- JVMs that share the tests of a module. Most modules run beside others; one that runs alone needs more.
-         System tests often wait for their servers, so their profiles raise both numbers. -->
+         Each JVM warms up and starts servers by itself, so only the long tiers pay for more of them. -->
     <forks.beside>1</forks.beside>
-    <forks.alone>2</forks.alone>
+    <forks.alone>1</forks.alone>
     <test.forks>${forks.beside}</test.forks>
     <!-- Flags for JVMs that end before compiling for speed pays; QuickJvm in lab explains them. -->
     <quick.jvm>${maven.multiModuleProjectDirectory}/.mvn/quick-jvm.options</quick.jvm>
@@ -100,7 +103,7 @@
       -Xmx${test.heap} ${test.jvm.args} ${test.agent} -Djava.util.concurrent.ForkJoinPool.common.parallelism=16
       --enable-native-access=ALL-UNNAMED -Dservers=${servers} -Dservers.small=true -Dtest.in.memory=${test.in.memory}
       -Duser.language=en -Duser.country= -Duser.language.format=en -Duser.country.format=
-      -Dtest.tier=${test.tier} -Drepetitions=${repetitions} ${test.long.runs}
+      -Dmongod.preferred=${mongod.preferred} -Dtest.tier=${test.tier} -Drepetitions=${repetitions} ${test.long.runs}
     </argLine>
     <!-- A test that waits for ever fails by name, with the stacks of all threads. -->
     <test.junit.parameters>
@@ -706,8 +709,7 @@
       <id>guards</id>
       <properties>
         <test.tier>guards</test.tier>
-        <forks.beside>2</forks.beside>
-        <forks.alone>4</forks.alone>
+        <forks.alone>2</forks.alone>
         <first.tier.excludes>system &amp; !guards</first.tier.excludes>
       </properties>
     </profile>
@@ -758,6 +760,7 @@
         <forks.alone>4</forks.alone>
         <first.tier.skip>false</first.tier.skip>
         <repetitions>run</repetitions>
+        <mongod.preferred>8.0</mongod.preferred>
         <test.long.runs>-Dfull=true -Dchange.over=true -Dworkers.minutes=2 -Dsim.minutes=1</test.long.runs>
         <test.fork.seconds>7200</test.fork.seconds>
       </properties>
@@ -888,7 +891,10 @@
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
               <showWarnings>true</showWarnings>
+              <!-- The newer API of javac ignores the first option, which .mvn/SharedProcessorLoader.java explains. -->
+              <forceLegacyJavacApi>true</forceLegacyJavacApi>
               <compilerArgs>
+                <arg>-XDprocloader=SharedProcessorLoader</arg>
                 <arg>-Xlint:all,-processing,-serial,-classfile,-options,-path</arg>
                 <arg>${warnings}</arg>
                 <arg>-XDcompilePolicy=simple</arg>

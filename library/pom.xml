@@ -13,8 +13,7 @@
   <description>Replication: delivers the documents and changes of MongoDB to a program.</description>
 
   <properties>
-    <!-- Most other modules wait for this one. -->
-    <test.forks>${forks.alone}</test.forks>
+    <mongod.preferred>8.0</mongod.preferred>
     <other.mongodbs.skip>false</other.mongodbs.skip>
   </properties>
 

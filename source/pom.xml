@@ -15,6 +15,7 @@
   <properties>
     <!-- Most other modules wait for this one. -->
     <test.forks>${forks.alone}</test.forks>
+    <mongod.preferred>8.0</mongod.preferred>
     <other.mongodbs.skip>false</other.mongodbs.skip>
   </properties>
 

@@ -121,6 +121,13 @@
   </build>
 
   <profiles>
+    <!-- No other module is left to use the cores while these tests wait. -->
+    <profile>
+      <id>guards</id>
+      <properties>
+        <test.forks>3</test.forks>
+      </properties>
+    </profile>
     <!-- -Dtest=NAME overrules includes and excludes, so both executions would run those tests. -->
     <profile>
       <id>named-tests</id>

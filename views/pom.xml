@@ -13,6 +13,7 @@
   <description>Keeps views current.</description>
 
   <properties>
+    <mongod.preferred>8.0</mongod.preferred>
     <other.mongodbs.skip>false</other.mongodbs.skip>
   </properties>
 

@@ -13,6 +13,10 @@
   <name>Millrace target: MongoDB</name>
   <description>Collections of another MongoDB.</description>
 
+  <properties>
+    <mongod.preferred>8.0</mongod.preferred>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.millrace</groupId>

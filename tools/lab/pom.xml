@@ -16,8 +16,6 @@
   <properties>
     <!-- The default factory is in the tests of base, which depend on this module. -->
     <test.temp.dirs>org.junit.jupiter.api.io.TempDirFactory$Standard</test.temp.dirs>
-    <!-- All other modules wait for this one. -->
-    <test.forks>${forks.alone}</test.forks>
   </properties>
 
   <dependencies>

@@ -23,8 +23,9 @@ public final class Program implements AutoCloseable {
             .redirectErrorStream(true)
             .redirectOutput(output.toFile());
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-    // It lives for seconds.
-    builder.environment().put("JDK_JAVA_OPTIONS", String.join(" ", QuickJvm.FLAGS));
+    // It lives for seconds. But it checks its bytecode, which shows libraries that do not fit.
+    List<String> flags = QuickJvm.flags("-XX:+BytecodeVerificationRemote");
+    builder.environment().put("JDK_JAVA_OPTIONS", String.join(" ", flags));
     // No archive of classes for a program that is started once.
     builder.environment().put("XDG_CACHE_HOME", "/dev/null");
     process = builder.start();

@@ -114,23 +114,8 @@ public final class ConformanceCommand extends CommandGroup {
     }
   }
 
-  /**
-   * Returns the mongod that the user has chosen, whatever its version, or else {@link #MONGODB}.
-   */
   private Path mongod() {
-    Binaries binaries = new Binaries(console.environment(), console.err()::println);
-    if (!console.environment().getOrDefault("MONGOD", "").isEmpty()
-        || !System.getProperty("mongod.version", "").isEmpty()) {
-      return binaries.mongod();
-    }
-    try {
-      return binaries.mongod(MONGODB);
-    } catch (ServerUnavailable e) {
-      // A machine that cannot download it may have another version.
-      Path other = binaries.mongod();
-      console.err().println("Using %s, which may skip tests. %s".formatted(other, e.sentence()));
-      return other;
-    }
+    return new Binaries(console.environment(), console.err()::println).mongodPreferring(MONGODB);
   }
 
   private int run(String uri, Conformance.Options options) {

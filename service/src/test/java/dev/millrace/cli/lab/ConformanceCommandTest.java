@@ -10,6 +10,7 @@ import dev.millrace.cli.common.ExitCode;
 import dev.millrace.lab.Binaries;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.QuickJvm;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Repeats;
 import dev.millrace.testing.SystemTest;
@@ -77,6 +78,15 @@ class ConformanceCommandTest {
   }
 
   @Test
+  @GuardsData
+  void allBuiltInTestsThatNeedOnlyOneMemberPass() {
+    Ran ran = run(servers.uri());
+
+    assertThat(ran.code()).as(ran.out() + ran.err()).isEqualTo(ExitCode.OK);
+    assertThat(lastLine(ran)).matches("\\d+ tests: \\d+ passed, 0 failed, 4 skipped");
+  }
+
+  @Test
   @SystemTest
   void allBuiltInTestsPassOnATemporaryMongoDb8WithALogin() {
     boolean chosen =
@@ -101,25 +111,6 @@ class ConformanceCommandTest {
 
     assertThat(ran.code()).as(ran.out()).isEqualTo(ExitCode.UNREACHABLE);
     assertThat(folder.resolve("mongod.started")).exists();
-    assertThat(ran.err()).doesNotContain("may skip tests");
-  }
-
-  /** The download needs Python, which is not on this PATH. */
-  @Test
-  @SystemTest
-  void warnsAndStartsAnInstalledVersionIfMongoDb8CannotBeDownloaded() throws Exception {
-    Path mongod = failingMongod();
-    String chosen = System.clearProperty("mongod.version");
-    try {
-      Ran ran = runAlone(Map.of("PATH", folder.toString(), "XDG_CACHE_HOME", folder.toString()));
-
-      assertThat(ran.err()).contains("Using " + mongod + ", which may skip tests.", "MongoDB 8.0");
-      assertThat(folder.resolve("mongod.started")).exists();
-    } finally {
-      if (chosen != null) {
-        System.setProperty("mongod.version", chosen);
-      }
-    }
   }
 
   /** Writes a script that claims to be MongoDB 6, and ends as soon as it is started. */

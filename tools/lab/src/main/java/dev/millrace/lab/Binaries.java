@@ -52,29 +52,45 @@ public final class Binaries {
     return new Binaries(System.getenv(), line -> System.err.println("lab: " + line));
   }
 
-  /** The mongod of the version that the system property {@code mongod.version} names, if any. */
+  /** {@link #mongodPreferring} the version in the system property {@code mongod.preferred}. */
   public Path mongod() {
-    return mongod(System.getProperty("mongod.version", ""));
+    return mongodPreferring(System.getProperty("mongod.preferred", ""));
+  }
+
+  /**
+   * The mongod that the user has chosen with the system property {@code mongod.version} or with
+   * {@code MONGOD}. Without a choice it is conda-forge's, else any supported one on {@code PATH}.
+   *
+   * @param preferred the version to fetch, such as {@code 8.0}; if empty, the default one
+   * @throws ServerUnavailable when there is none
+   */
+  public Path mongodPreferring(String preferred) {
+    return mongod(System.getProperty("mongod.version", ""), preferred);
   }
 
   /**
    * A mongod: {@code MONGOD}, else conda-forge's, else one on {@code PATH}.
    *
-   * @param version such as {@code 7.0}; no other is returned. If empty, 8.0 is fetched, and any
-   *     supported version that is installed will do.
+   * @param version such as {@code 8.0}; no other is returned. If empty, the default one is fetched,
+   *     and any supported version that is installed will do.
    * @throws ServerUnavailable when there is none
    */
   public Path mongod(String version) {
-    Predicate<Path> fits = fits(version, OLDEST_MONGOD);
+    return mongod(version, "");
+  }
+
+  Path mongod(String required, String preferred) {
+    Predicate<Path> fits = fits(required, OLDEST_MONGOD);
+    String fetched = required.isEmpty() ? preferred : required;
     return host.programNamedBy("MONGOD")
-        .filter(named -> version.isEmpty() || fits.test(named))
+        .filter(named -> required.isEmpty() || fits.test(named))
         .orElseGet(() ->
             Host.fetchedOrInstalled(
                 () ->
-                    MongoPackage.of(version.isEmpty() ? MongoPackage.DEFAULT_VERSION : version)
+                    MongoPackage.of(fetched.isEmpty() ? MongoPackage.DEFAULT_VERSION : fetched)
                         .mongod(host),
                 host.onPath("mongod").filter(fits),
-                "MongoDB " + described(version, OLDEST_MONGOD),
+                "MongoDB " + described(required, OLDEST_MONGOD),
                 "put mongod on PATH or set MONGOD to its path"));
   }
 

@@ -7,12 +7,12 @@ import java.util.stream.Collectors;
 
 /**
  * One of conda-forge's builds of MongoDB, with {@code mongod} and {@code mongos}. Those of 8.x are
- * debug builds, which are too slow for benchmarks.
+ * debug builds, which need much more CPU time, so the default is older.
  *
  * @param build conda-forge's name of the build for Linux on x86-64
  */
 record MongoPackage(Version version, String build) {
-  static final String DEFAULT_VERSION = "8.0";
+  static final String DEFAULT_VERSION = "7.0";
 
   private static final List<MongoPackage> PINNED =
       List.of(

@@ -18,6 +18,10 @@ public final class QuickJvm {
           "-XX:ReservedCodeCacheSize=512m",
           "-XX:-UsePerfData",
 
+          // Checking the bytecode loads many classes that never run.
+          "-XX:+UnlockDiagnosticVMOptions",
+          "-XX:-BytecodeVerificationRemote",
+
           // Only Linux has huge pages, and warns on stdout if they are switched off.
           "-XX:+IgnoreUnrecognizedVMOptions",
           "-XX:+UseTransparentHugePages",

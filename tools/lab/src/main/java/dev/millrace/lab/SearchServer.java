@@ -1,5 +1,6 @@
 package dev.millrace.lab;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -119,15 +120,22 @@ public final class SearchServer extends LocalServer {
     Files.writeString(config.resolve("opensearch.yml"), settings);
     List<String> command = new ArrayList<>(flags);
     command.addFirst(QuickJvm.java());
+    // The agent confines plugins by inspecting the stack at each access to a file or socket. That
+    // is much of the work of a test's server, which therefore gets only the agent's classes.
+    String classPath = home + "/lib/*";
+    if (Boolean.getBoolean("servers.small")) {
+      classPath += File.pathSeparator + home + "/agent/*";
+    } else {
+      command.add("-javaagent:" + home.resolve("agent/opensearch-agent.jar"));
+    }
     command.addAll(
         List.of(
             "-Djava.io.tmpdir=" + folder,
             "-Dlog4j2.disable.jmx=true",
-            "-javaagent:" + home.resolve("agent/opensearch-agent.jar"),
             "-Dopensearch.path.home=" + home,
             "-Dopensearch.path.conf=" + config,
             "-cp",
-            home + "/lib/*",
+            classPath,
             "org.opensearch.bootstrap.OpenSearch"));
     return command;
   }

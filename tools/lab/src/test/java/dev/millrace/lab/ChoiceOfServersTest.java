@@ -38,6 +38,16 @@ class ChoiceOfServersTest {
   }
 
   @Test
+  void fetchesThePreferredVersionUnlessTheUserHasChosenAProgram() throws IOException {
+    assertThatThrownBy(() -> on(Host.PINNED_PLATFORM).mongod("", "9.9"))
+        .hasMessageContaining("it has packages of");
+
+    Path mongod = program("mongod", "echo db version v6.0.2");
+    variables.put("MONGOD", mongod.toString());
+    assertThat(on(Host.PINNED_PLATFORM).mongod("", "8.0")).isEqualTo(mongod);
+  }
+
+  @Test
   void neverTakesAnotherVersionThanTheChosenOne() throws IOException {
     Path mongod = program("mongod", "echo db version v7.0.2");
     variables.put("MONGOD", mongod.toString());
