@@ -23,7 +23,7 @@ final class RepetitionCondition
   private static final Namespace NAMESPACE = Namespace.create(RepetitionCondition.class);
 
   /** {@code SkipReport} expects this reason. */
-  private static final String REASON = "a repetition, and -Drepetitions=skip was given";
+  static final String REASON = "a repetition, and -Drepetitions=skip was given";
 
   /** Fails a test at its end if a name matched no variant. Otherwise a typo would skip them all. */
   private record KeptVariants(List<String> names, Set<String> seen) implements AutoCloseable {

@@ -8,6 +8,7 @@ import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Indexes;
 import com.mongodb.client.model.Updates;
 import dev.millrace.lab.Lab;
+import dev.millrace.testing.RepeatsInherited;
 import java.io.IOException;
 import java.util.List;
 import org.bson.BsonDocument;
@@ -17,6 +18,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The owners of collections in a MongoDB target. */
+@RepeatsInherited(
+    except = {
+      "aJobThatRanBeforeTheUpgradeKeepsNoDropFromTheTable",
+      "aNewCollectionIsLeftToTheRunningPipelineThatMasksIt",
+      "aNewCollectionWaitsForThePipelineThatMasksItWhileThatIsDown",
+      "aPipelineWithAFilterGetsNoTableOfAnOwnerThatIsDown",
+      "aSuccessorThatRepeatsARenameLosesNoRow",
+      "anotherSourceGetsATableOnlyWithOverwrite",
+      "neitherTheDropOfAViewNorARepairTouchesItsTable"
+    })
 class MongoOwnersTest extends OwnerCases {
   private final MongoDatabase copy = Lab.mongo().client().getDatabase(database + "_copy");
   private final MongoDatabase own = Lab.mongo().client().getDatabase(database + "_own");

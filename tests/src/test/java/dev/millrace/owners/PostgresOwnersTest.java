@@ -3,6 +3,7 @@ package dev.millrace.owners;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.lab.Lab;
+import dev.millrace.testing.RepeatsInherited;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -10,6 +11,18 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The owners of tables in PostgreSQL. */
+@RepeatsInherited(
+    except = {
+      "aCheckpointOfAnEarlierReleaseProtectsItsTables",
+      "aJobThatRanBeforeTheUpgradeKeepsNoDropFromTheTable",
+      "aLateRenameLeavesTheTableOfTheNewNameToItsOwner",
+      "aNewCollectionIsLeftToTheRunningPipelineThatMasksIt",
+      "aNewCollectionWaitsForThePipelineThatMasksItWhileThatIsDown",
+      "aPipelineWithAFilterGetsNoTableOfAnOwnerThatIsDown",
+      "aSuccessorRepeatsTheRenameOfACollectionThatItHasFilledItself",
+      "anotherSourceGetsATableOnlyWithOverwrite",
+      "neitherTheDropOfAViewNorARepairTouchesItsTable"
+    })
 class PostgresOwnersTest extends SqlOwnerCases {
   @BeforeEach
   void createDatabase() {

@@ -5,12 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.cli.Ran;
 import dev.millrace.cli.common.ExitCode;
 import dev.millrace.lab.Lab;
+import dev.millrace.testing.RepeatsInherited;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+@RepeatsInherited(
+    except = {
+      "anInstanceThatCannotBeAskedWritesNothingAfterwards",
+      "keptRowsAndPrivateFieldsStayProtectedAgainstAnyName",
+      "theLastDropLeavesOnlyTheTermAndFreesTheNames"
+    })
 class PostgresRemovalTest extends SqlRemovalCases {
   @BeforeEach
   void createDatabase() {

@@ -5,11 +5,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.SearchServer;
 import dev.millrace.targets.opensearch.LiveSearch;
+import dev.millrace.testing.RepeatsInherited;
 import java.io.IOException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** The owners of search indexes. */
+@RepeatsInherited(
+    except = {
+      "aJobThatRanBeforeTheUpgradeKeepsNoDropFromTheTable",
+      "aLateRenameLeavesTheTableOfTheNewNameToItsOwner",
+      "aNamesakeWithAnotherSourceDoesNotStopTheOwner",
+      "aNewCollectionIsLeftToTheRunningPipelineThatMasksIt",
+      "aNewCollectionWaitsForThePipelineThatMasksItWhileThatIsDown",
+      "aSuccessorThatRepeatsARenameLosesNoRow",
+      "anotherSourceGetsATableOnlyWithOverwrite",
+      "neitherTheDropOfAViewNorARepairTouchesItsTable",
+      "theCatalogOfAnEarlierReleaseProtectsItsTables",
+      "twoRegionsWithoutSnapshotsContinueAfterTheUpgrade"
+    })
 class SearchOwnersTest extends StorageOwnerCases {
   @AutoClose private final LiveSearch search = new LiveSearch(SearchServer.Product.OPENSEARCH);
   private String prefix = search.prefix;

@@ -5,10 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.lab.SearchServer;
 import dev.millrace.targets.opensearch.LiveSearch;
+import dev.millrace.testing.RepeatsInherited;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
+@RepeatsInherited(
+    except = {
+      "anInstanceThatCannotBeAskedWritesNothingAfterwards",
+      "keptRowsAndPrivateFieldsStayProtectedAgainstAnyName",
+      "theFileOfANeighbourLeadsToTheRecordsAndTheNeighbourKeepsItsOwn"
+    })
 class SearchRemovalTest extends OwnedRemovalCases {
   @AutoClose private final LiveSearch search = new LiveSearch(SearchServer.Product.OPENSEARCH);
 

@@ -14,6 +14,7 @@ import dev.millrace.targets.mongodb.definitions.DocumentCopy;
 import dev.millrace.testing.DeliveryCost;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.RepeatsInherited;
 import dev.millrace.testing.SinkContractTest;
 import dev.millrace.testing.SnapshotMarkers;
 import java.io.IOException;
@@ -32,6 +33,16 @@ import org.junit.jupiter.api.Test;
 /** What every sink keeps to, by collections of another MongoDB. */
 @NeedsServers
 @GuardsData
+@RepeatsInherited(
+    except = {
+      "fencesAgainWithinATerm",
+      "keepsRowsEventsAndMarksInOrder",
+      "rejectsAFencedInstanceAtOnceOrFindsItsLateWrites",
+      "rejectsWritesOfAFencedInstanceUnlessItCannotFence",
+      "reportsAHigherTermAndAcceptsOneAboveIt",
+      "reportsAHigherTermThatWroteNothingOrDoesNotKnowIt",
+      "resumesFromAPositionThatWasSetInAHigherTerm"
+    })
 class MongoSinkTest extends SinkContractTest {
   final MongoPlace place = new MongoPlace();
 

@@ -5,10 +5,21 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.NatsServer;
 import dev.millrace.testing.GuardsData;
+import dev.millrace.testing.RepeatsInherited;
 import org.junit.jupiter.api.BeforeEach;
 
 /** The same on a server from before atomic batches. */
 @GuardsData
+@RepeatsInherited(
+    except = {
+      "fencesAgainWithinATerm",
+      "rejectsAFencedInstanceAtOnceOrFindsItsLateWrites",
+      "rejectsWritesOfAFencedInstanceUnlessItCannotFence",
+      "reportsAHigherTermAndAcceptsOneAboveIt",
+      "reportsAHigherTermThatWroteNothingOrDoesNotKnowIt",
+      "resumesAfterTheLastConfirmedBatch",
+      "resumesFromAPositionThatWasSetInAHigherTerm"
+    })
 class JetStreamOlderSinkTest extends JetStreamSinkTest {
   @BeforeEach
   void requiresAnOlderServer() {

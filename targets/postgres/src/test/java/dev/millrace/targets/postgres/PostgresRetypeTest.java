@@ -11,6 +11,7 @@ import dev.millrace.table.ColumnType;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.RepeatsInherited;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -21,6 +22,22 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @NeedsServers
 @GuardsData
+@RepeatsInherited(
+    except = {
+      "bringsNoPrivateValueBackFromTheDocumentsOfDeletedRows",
+      "completesARetypeInARenamedTable",
+      "followsAFinishedMigrationToEachTypeAndBack",
+      "followsDespiteAViewOfOtherColumns",
+      "followsInTheRecordsOfAnOlderVersion",
+      "keepsATypeThatAUserHasChosenOrBuiltOn",
+      "keepsAnIndexAndNamesEveryViewThatIsInTheWay",
+      "keepsOlderVersionsOutUntilAStartHasCompletedAnInterruptedCommand",
+      "listsALostValueBesideOtherMissingOnes",
+      "losesNothingIfItIsKilledInAnyStep",
+      "readsTheTextNaNAsNoNumber",
+      "removesTheSecondColumnIfAUserDropsTheFirst",
+      "storesEachValueOnceAgainAndNeedsNoSnapshot"
+    })
 class PostgresRetypeTest extends RetypeCases {
   private static final String FILE_OF_TABLE = "SELECT pg_relation_filenode('orders')";
 
