@@ -11,6 +11,7 @@ import dev.millrace.lab.MongoServers;
 import dev.millrace.model.MillraceException;
 import dev.millrace.tap.TapStream.Method;
 import dev.millrace.tap.read.Tables;
+import dev.millrace.testing.GuardsData;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.Test;
  * idle session, and kills its cursors, when it is told to. {@code repro/session-timeout} does the
  * same with processes and a server that takes longer.
  */
+@GuardsData
 class TapSessionTest extends TapFixture {
   private static final int DOCUMENTS = 25;
   private static final int MEGABYTE = 1_000_000;

@@ -41,8 +41,11 @@ class DemoTest {
 
   @BeforeAll
   static void startPipelinesFast() {
-    List<String> options = new ArrayList<>(ClassArchive.options());
-    options.addAll(QuickJvm.FLAGS);
+    List<String> options = QuickJvm.flags();
+    // The archive costs more than it saves in the two JVMs that the quick tests start.
+    if (!"quick".equals(System.getProperty("test.tier"))) {
+      options.addAll(ClassArchive.options());
+    }
     System.setProperty(PipelineProcess.JVM_OPTIONS, String.join("\n", options));
   }
 
@@ -51,9 +54,16 @@ class DemoTest {
     System.clearProperty(PipelineProcess.JVM_OPTIONS);
   }
 
+  /** The one quick test of the whole program. */
+  @Test
+  void noDocumentIsMissingInPostgresAfterAKill() {
+    noDocumentIsMissingAfterRepeatedKills("postgres", "1");
+  }
+
   /** For long by {@code ./bench/soak anything}. */
   @ParameterizedTest
-  @CsvSource({"nats, 2", "postgres, 1", "sqlite, 2"})
+  @CsvSource({"nats, 2", "sqlite, 2"})
+  @GuardsData
   void noDocumentIsMissingAfterRepeatedKills(String sink, String kills) {
     assertZeros(
         "--sink",

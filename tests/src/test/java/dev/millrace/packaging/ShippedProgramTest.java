@@ -31,6 +31,7 @@ import dev.millrace.targets.kafka.CommittedRecords;
 import dev.millrace.targets.opensearch.LiveSearch;
 import dev.millrace.testing.Authority;
 import dev.millrace.testing.Authority.Issued;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Program;
 import dev.millrace.testing.SystemTest;
@@ -83,6 +84,7 @@ class ShippedProgramTest {
   }
 
   @Test
+  @GuardsData
   void eachBuiltInTargetIsTestedHere() {
     assertThat(TargetTypes.all())
         .extracting(TargetType::name)
@@ -99,6 +101,7 @@ class ShippedProgramTest {
   }
 
   @Test
+  @GuardsData
   void writesToPostgres() throws IOException {
     Lab.postgres().createDatabase(database);
     assertReplicates(
@@ -107,6 +110,7 @@ class ShippedProgramTest {
   }
 
   @Test
+  @GuardsData
   void writesToIcebergInS3() throws IOException {
     try (S3Server s3 = S3Server.start()) {
       Map<String, String> catalog = new HashMap<>(s3.icebergProperties());
@@ -125,6 +129,7 @@ class ShippedProgramTest {
   }
 
   @Test
+  @GuardsData
   void writesToKafkaWithPushedMetricsEnabled() throws IOException {
     assertReplicates(
         "{type: kafka, servers: '%s', kafka: {enable.metrics.push: 'true'}}"
@@ -134,6 +139,7 @@ class ShippedProgramTest {
 
   /** This login needs Bouncy Castle, whose own jar is signed. */
   @Test
+  @GuardsData
   void writesToNatsWithAnNkey() throws Exception {
     NKey key = NKey.createUser(null);
     Path seed = Files.writeString(folder.resolve("user.nk"), new String(key.getSeed()));
@@ -157,6 +163,7 @@ class ShippedProgramTest {
   }
 
   @Test
+  @GuardsData
   void writesToMongoDbWithNativeCompression() throws IOException {
     String mirror = Lab.freshName("mirror");
     assertReplicates(
@@ -167,6 +174,7 @@ class ShippedProgramTest {
 
   /** The server has no logins, so it ignores the signatures. */
   @Test
+  @GuardsData
   void writesToOpenSearchWithSignedRequests() throws IOException {
     try (LiveSearch search = new LiveSearch(SearchServer.Product.OPENSEARCH)) {
       configure(
@@ -184,6 +192,7 @@ class ShippedProgramTest {
 
   @Test
   @NeedsCrate
+  @GuardsData
   void writesToCrateDb() throws IOException {
     try (LiveCrate crate = new LiveCrate()) {
       assertReplicates(
@@ -194,6 +203,7 @@ class ShippedProgramTest {
   }
 
   @Test
+  @GuardsData
   void writesToSqliteFromASourceWithAnSrvAddress() throws IOException {
     Path file = folder.resolve("rows.db");
     configure(
@@ -211,6 +221,7 @@ class ShippedProgramTest {
   }
 
   @Test
+  @GuardsData
   void aClusterElectsALeaderThatWritesToStdout() throws IOException {
     configure(
         Lab.mongo().uri(database),
@@ -300,6 +311,7 @@ class ShippedProgramTest {
   }
 
   @Test
+  @GuardsData
   void theRuntimeHasWhatIsLoadedByName() throws IOException {
     try (Program probe = shipped.java(LoadedByName.class)) {
       assertThat(probe.awaitExit()).as(probe::output).isZero();

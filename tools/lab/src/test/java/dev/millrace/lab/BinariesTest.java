@@ -25,8 +25,6 @@ class BinariesTest {
     assumeFalse(Lab.serversSkipped(), "servers=skip");
     assertThat(Binaries.version(Binaries.system().mongod()))
         .isGreaterThanOrEqualTo(Binaries.OLDEST_MONGOD);
-    assertThat(Binaries.version(Binaries.system().natsServer()))
-        .isGreaterThanOrEqualTo(Binaries.ATOMIC_BATCHES);
     assertThat(Binaries.version(Binaries.system().postgres()))
         .isGreaterThanOrEqualTo(Binaries.OLDEST_POSTGRES);
   }

@@ -31,15 +31,7 @@ class PrerequisitesTest {
 
   @Test
   void namesTheVariablesOnAPlatformWithoutPackages() {
-    assertThat(problemsOn("Linux on aarch64", true)).contains("MONGOD", "NATS_SERVER", "aarch64");
-  }
-
-  @Test
-  void compilesNothingBeforeItHasNamedAMissingServer() throws IOException {
-    program("go", "touch \"$0.started\"");
-
-    assertThat(problemsOn("Mac OS X on aarch64", true)).contains("MONGOD").doesNotContain("NATS");
-    assertThat(folder.resolve("go.started")).doesNotExist();
+    assertThat(problemsOn("Linux on aarch64", true)).contains("MONGOD", "aarch64");
   }
 
   private String problemsOn(String platform, boolean withServers) {

@@ -11,6 +11,7 @@ import dev.millrace.table.TableName;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.targets.iceberg.settings.IcebergNames;
 import dev.millrace.targets.iceberg.table.StoredJson;
+import dev.millrace.testing.GuardsData;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The tables of a pipeline with a database for each tenant have names and columns that agree. */
+@GuardsData
 class IcebergTenantsTest extends LakeFixture {
   private static final DeclaredTypes SEVERAL =
       new DeclaredTypes() {
