@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.millrace</groupId>
     <artifactId>millrace-parent</artifactId>
-    <version>2.0.0</version>
+    <version>3.0.0-SNAPSHOT</version>
   </parent>
   <artifactId>millrace-service</artifactId>
   <name>Millrace service</name>

@@ -16,7 +16,7 @@
     <dependency>
       <groupId>dev.millrace</groupId>
       <artifactId>millrace-core</artifactId>
-      <version>2.0.0</version>
+      <version>3.0.0-SNAPSHOT</version>
     </dependency>
     <!-- Any logger for SLF4J will do. -->
     <dependency>

@@ -17,7 +17,7 @@
     <dependency>
       <groupId>dev.millrace</groupId>
       <artifactId>millrace-writer</artifactId>
-      <version>2.0.0</version>
+      <version>3.0.0-SNAPSHOT</version>
       <scope>provided</scope>
     </dependency>
   </dependencies>
@@ -50,21 +50,21 @@
         <dependency>
           <groupId>dev.millrace</groupId>
           <artifactId>millrace-writer</artifactId>
-          <version>2.0.0</version>
+          <version>3.0.0-SNAPSHOT</version>
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>
         <dependency>
           <groupId>dev.millrace</groupId>
           <artifactId>millrace-core</artifactId>
-          <version>2.0.0</version>
+          <version>3.0.0-SNAPSHOT</version>
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>
         <dependency>
           <groupId>dev.millrace</groupId>
           <artifactId>millrace-lab</artifactId>
-          <version>2.0.0</version>
+          <version>3.0.0-SNAPSHOT</version>
           <scope>test</scope>
         </dependency>
         <dependency>

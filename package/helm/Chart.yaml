@@ -1,5 +1,5 @@
 apiVersion: v2
 name: millrace
 description: Replicates MongoDB to PostgreSQL, Iceberg, Kafka, NATS and other targets
-version: 2.0.0
-appVersion: 2.0.0
+version: 3.0.0-SNAPSHOT
+appVersion: 3.0.0-SNAPSHOT
