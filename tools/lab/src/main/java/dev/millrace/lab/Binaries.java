@@ -59,7 +59,8 @@ public final class Binaries {
 
   /**
    * The mongod that the user has chosen with the system property {@code mongod.version} or with
-   * {@code MONGOD}. Without a choice it is conda-forge's, else any supported one on {@code PATH}.
+   * {@code MONGOD}. Without a choice it is conda-forge's, else any supported one on {@code PATH} or
+   * in the cache.
    *
    * @param preferred the version to fetch, such as {@code 8.0}; if empty, the default one
    * @throws ServerUnavailable when there is none
@@ -69,7 +70,7 @@ public final class Binaries {
   }
 
   /**
-   * A mongod: {@code MONGOD}, else conda-forge's, else one on {@code PATH}.
+   * A mongod: {@code MONGOD}, else conda-forge's, else one on {@code PATH} or in the cache.
    *
    * @param version such as {@code 8.0}; no other is returned. If empty, the default one is fetched,
    *     and any supported version that is installed will do.
@@ -89,7 +90,7 @@ public final class Binaries {
                 () ->
                     MongoPackage.of(fetched.isEmpty() ? MongoPackage.DEFAULT_VERSION : fetched)
                         .mongod(host),
-                host.onPath("mongod").filter(fits),
+                Stream.concat(host.onPath("mongod"), MongoPackage.cached(host)).filter(fits),
                 "MongoDB " + described(required, OLDEST_MONGOD),
                 "put mongod on PATH or set MONGOD to its path"));
   }

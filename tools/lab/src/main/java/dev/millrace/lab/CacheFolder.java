@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  */
 record CacheFolder(Path folder, Consumer<String> progress) {
   /** Written last: a folder without it is left from an interrupted installation. */
-  private static final String READY = "millrace-ready";
+  static final String READY = "millrace-ready";
 
   private static final Map<String, Object> MONITORS = new ConcurrentHashMap<>();
 

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * One build of a conda-forge package, for Linux on x86-64. A lock file in the resource folder
@@ -56,6 +57,13 @@ record CondaPackage(String name, String title, String version, String build, Str
             "bin/" + program,
             "fetching " + title + " " + version + " from conda-forge",
             folder -> install(host, folder));
+  }
+
+  /** One of its programs, if the cache has it. */
+  Optional<Path> cached(Host host, String program) {
+    String path = "bin/" + program;
+    return Optional.of(host.cache().folder().resolve(fullName()).resolve(path))
+        .filter(_ -> host.cache().has(fullName(), path));
   }
 
   private String fullName() {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * One of conda-forge's builds of MongoDB, with {@code mongod} and {@code mongos}. Those of 8.x are
@@ -39,7 +40,15 @@ record MongoPackage(Version version, String build) {
 
   /** Its {@code mongod}, from the cache or else installed into it. */
   Path mongod(Host host) throws IOException {
-    return new CondaPackage("mongodb", "MongoDB", version.toString(), build)
-        .program(host, "mongod");
+    return conda().program(host, "mongod");
+  }
+
+  /** The {@code mongod} of each version that the cache has, the newest first. */
+  static Stream<Path> cached(Host host) {
+    return PINNED.reversed().stream().flatMap(it -> it.conda().cached(host, "mongod").stream());
+  }
+
+  private CondaPackage conda() {
+    return new CondaPackage("mongodb", "MongoDB", version.toString(), build);
   }
 }

@@ -47,6 +47,19 @@ class ChoiceOfServersTest {
     assertThat(on(Host.PINNED_PLATFORM).mongod("", "8.0")).isEqualTo(mongod);
   }
 
+  /** The download needs Python, which is not on this PATH. */
+  @Test
+  void takesACachedVersionIfItCannotDownloadThePreferredOne() throws IOException {
+    String home = "millrace/mongodb-7.0.34-he2e579a_0";
+    Files.createDirectories(folder.resolve(home).resolve("bin"));
+    Files.createFile(folder.resolve(home).resolve(CacheFolder.READY));
+    Path cached = program(home + "/bin/mongod", "echo db version v7.0.34");
+
+    assertThat(on(Host.PINNED_PLATFORM).mongod("", "8.0")).isEqualTo(cached);
+    assertThatThrownBy(() -> on(Host.PINNED_PLATFORM).mongod("8.0"))
+        .hasMessageContaining("Install MongoDB 8.0 and");
+  }
+
   @Test
   void neverTakesAnotherVersionThanTheChosenOne() throws IOException {
     Path mongod = program("mongod", "echo db version v7.0.2");
