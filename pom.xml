@@ -68,7 +68,8 @@
     <!-- source, views and library set this to false, so that -Pfull tests them on all versions of MongoDB. -->
     <other.mongodbs.skip>true</other.mongodbs.skip>
     <!-- The MongoDB to download, unless MONGOD or -Dmongod.version chooses. If empty, it is the lab's default.
-         Modules whose code depends on the version set 8.0, which is a costly debug build. -->
+         8.0 is a costly debug build. The modules whose code depends on the version set it, and so do the profiles
+         that run tests with @SystemTest. -->
     <mongod.preferred/>
     <test.heap>768m</test.heap>
     <!-- Whether tests and their servers keep their files in memory, if there is plenty. -->
@@ -718,6 +719,7 @@
       <id>rest</id>
       <properties>
         <test.tier>rest</test.tier>
+        <mongod.preferred>8.0</mongod.preferred>
         <forks.beside>2</forks.beside>
         <forks.alone>4</forks.alone>
         <first.tier.excludes>!system | guards</first.tier.excludes>
@@ -728,6 +730,7 @@
       <id>system</id>
       <properties>
         <test.tier>system</test.tier>
+        <mongod.preferred>8.0</mongod.preferred>
         <forks.beside>2</forks.beside>
         <forks.alone>4</forks.alone>
         <first.tier.skip>true</first.tier.skip>
@@ -746,6 +749,7 @@
       <id>all</id>
       <properties>
         <test.tier>all</test.tier>
+        <mongod.preferred>8.0</mongod.preferred>
         <forks.beside>2</forks.beside>
         <forks.alone>4</forks.alone>
         <first.tier.excludes/>
@@ -837,6 +841,7 @@
         <first.tier.skip>false</first.tier.skip>
         <first.tier.excludes/>
         <repetitions>run</repetitions>
+        <mongod.preferred>8.0</mongod.preferred>
         <skipITs>true</skipITs>
         <surefire.printSummary>true</surefire.printSummary>
         <forks.beside>2</forks.beside>

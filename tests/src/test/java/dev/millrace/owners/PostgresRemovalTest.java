@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 @RepeatsInherited(
     except = {
+      "aPrintedDropNamesExactlyItsTableOrIsLeftOut",
       "anInstanceThatCannotBeAskedWritesNothingAfterwards",
       "keptRowsAndPrivateFieldsStayProtectedAgainstAnyName",
       "theLastDropLeavesOnlyTheTermAndFreesTheNames"

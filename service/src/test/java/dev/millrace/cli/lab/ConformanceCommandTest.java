@@ -87,6 +87,17 @@ class ConformanceCommandTest {
   }
 
   @Test
+  @GuardsData
+  void theFailoverTestPassesOnATemporaryReplicaSetWithALogin() {
+    Map<String, String> usualServer = Map.of("MONGOD", Binaries.system().mongod().toString());
+
+    Ran ran = runAlone(usualServer, "--only", "^login.yml|failover test");
+
+    assertThat(ran.code()).as(ran.out() + ran.err()).isEqualTo(ExitCode.OK);
+    assertThat(lastLine(ran)).isEqualTo("2 tests: 2 passed, 0 failed, 0 skipped");
+  }
+
+  @Test
   @SystemTest
   void allBuiltInTestsPassOnATemporaryMongoDb8WithALogin() {
     boolean chosen =
