@@ -68,8 +68,8 @@
     <!-- source, views and library set this to false, so that -Pfull tests them on all versions of MongoDB. -->
     <other.mongodbs.skip>true</other.mongodbs.skip>
     <!-- The MongoDB to download, unless MONGOD or -Dmongod.version chooses. If empty, it is the lab's default.
-         8.0 is a costly debug build. The modules whose code depends on the version set it, and so do the profiles
-         that run tests with @SystemTest. -->
+         8.0 is a costly debug build. The guards use it in the modules whose code depends on the version, and the
+         tiers with @SystemTest use it everywhere. -->
     <mongod.preferred/>
     <test.heap>768m</test.heap>
     <!-- Whether tests and their servers keep their files in memory, if there is plenty. -->

@@ -13,7 +13,6 @@
   <description>Replication: delivers the documents and changes of MongoDB to a program.</description>
 
   <properties>
-    <mongod.preferred>8.0</mongod.preferred>
     <other.mongodbs.skip>false</other.mongodbs.skip>
   </properties>
 
@@ -65,6 +64,13 @@
   </build>
 
   <profiles>
+    <!-- This module's code depends on the version. The quick tests download only the default one. -->
+    <profile>
+      <id>guards</id>
+      <properties>
+        <mongod.preferred>8.0</mongod.preferred>
+      </properties>
+    </profile>
     <profile>
       <id>checks</id>
       <build>

@@ -15,7 +15,6 @@
   <properties>
     <!-- Most other modules wait for this one. -->
     <test.forks>${forks.alone}</test.forks>
-    <mongod.preferred>8.0</mongod.preferred>
     <other.mongodbs.skip>false</other.mongodbs.skip>
   </properties>
 
@@ -63,6 +62,13 @@
   </dependencies>
 
   <profiles>
+    <!-- This module's code depends on the version. The quick tests download only the default one. -->
+    <profile>
+      <id>guards</id>
+      <properties>
+        <mongod.preferred>8.0</mongod.preferred>
+      </properties>
+    </profile>
     <!-- The source jar. -->
     <profile>
       <id>release</id>

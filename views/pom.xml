@@ -13,7 +13,6 @@
   <description>Keeps views current.</description>
 
   <properties>
-    <mongod.preferred>8.0</mongod.preferred>
     <other.mongodbs.skip>false</other.mongodbs.skip>
   </properties>
 
@@ -70,4 +69,14 @@
       <type>test-jar</type>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <!-- This module's code depends on the version. The quick tests download only the default one. -->
+    <profile>
+      <id>guards</id>
+      <properties>
+        <mongod.preferred>8.0</mongod.preferred>
+      </properties>
+    </profile>
+  </profiles>
 </project>

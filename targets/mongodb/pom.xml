@@ -13,10 +13,6 @@
   <name>Millrace target: MongoDB</name>
   <description>Collections of another MongoDB.</description>
 
-  <properties>
-    <mongod.preferred>8.0</mongod.preferred>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.millrace</groupId>
@@ -46,4 +42,14 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <!-- This module's code depends on the version. The quick tests download only the default one. -->
+    <profile>
+      <id>guards</id>
+      <properties>
+        <mongod.preferred>8.0</mongod.preferred>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -13,6 +13,11 @@
   <name>Millrace target: PostgreSQL</name>
   <description>Tables of PostgreSQL.</description>
 
+  <properties>
+    <!-- Most later modules wait for this one. -->
+    <test.forks>${forks.alone}</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.millrace</groupId>

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.bench.setup.Orders;
 import dev.millrace.bench.setup.Scenario;
 import dev.millrace.lab.Lab;
+import dev.millrace.testing.GuardsData;
+import dev.millrace.testing.NeedsServers;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -15,6 +17,8 @@ import java.util.List;
 import org.bson.BsonTimestamp;
 import org.junit.jupiter.api.Test;
 
+@NeedsServers
+@GuardsData
 class BareTypedUpsertTest {
   private static final int DOCUMENTS = 60;
 

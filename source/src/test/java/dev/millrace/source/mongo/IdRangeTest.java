@@ -30,6 +30,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Pipelines that share a collection by the {@code _id} of its documents. */
+@NeedsServers
+@GuardsData
 class IdRangeTest {
   private final Reading r = new Reading(Lab.mongo(), Lab.freshName("range"));
 
@@ -44,8 +46,6 @@ class IdRangeTest {
   }
 
   /** The snapshot and the stream of a range have the same documents, whatever their types. */
-  @NeedsServers
-  @GuardsData
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
   void eachDocumentIsInOneRange(int seed) {
