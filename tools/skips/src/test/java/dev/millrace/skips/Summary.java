@@ -10,7 +10,7 @@ final class Summary {
   /** Two slow cores give about 110 CPU seconds a minute. A build that exceeds its budget passes. */
   private static final Map<String, String> BUDGETS =
       Map.of(
-          "quick", " Its budget is 700, with cached servers and without the checks.",
+          "quick", " Its budget is 500, with cached servers and without the checks.",
           "guards", " Its budget is 3,300.",
           "rest", " The budget of one part is 2,200.");
 
