@@ -10,7 +10,7 @@ import org.slf4j.Marker;
 
 /**
  * Keeps Millrace's INFO lines in the log until it is closed. A command lowers the level of the
- * whole JVM, so pipelines that run beside it would no longer log their starts and snapshots.
+ * whole JVM, so pipelines that run beside it would stop logging their starts and snapshots.
  */
 final class InfoLog extends TurboFilter implements AutoCloseable {
   private final LoggerContext loggers = (LoggerContext) LoggerFactory.getILoggerFactory();

@@ -73,7 +73,10 @@ final class Fields {
     return find(name).map(Fields::documents).orElse(List.of());
   }
 
-  /** Reads a list of documents, whose unread fields only {@link #finish} of this one refuses. */
+  /**
+   * Reads a list of documents. Their unknown fields are refused later, by {@link #finish} of this
+   * object, so that a test can be skipped before that.
+   */
   List<Fields> parts(String name) {
     List<Fields> found = documents(name).stream().map(each -> new Fields(name, each)).toList();
     parts.addAll(found);

@@ -53,7 +53,7 @@ record Requirements(List<List<Alternative>> lists) {
     }
   }
 
-  /** Without alternatives, every deployment meets the result. */
+  /** A deployment must meet one of these alternatives. An empty list requires nothing. */
   static Requirements anyOf(List<Alternative> alternatives) {
     return new Requirements(List.of(alternatives));
   }

@@ -52,7 +52,9 @@ public final class Binaries {
     return new Binaries(System.getenv(), line -> System.err.println("lab: " + line));
   }
 
-  /** {@link #mongodPreferring} the version in the system property {@code mongod.preferred}. */
+  /**
+   * As {@link #mongodPreferring}. The system property {@code mongod.preferred} names the version.
+   */
   public Path mongod() {
     return mongodPreferring(System.getProperty("mongod.preferred", ""));
   }

@@ -77,7 +77,10 @@ record CondaPackage(String name, String title, String version, String build, Str
     return file.toString();
   }
 
-  /** The folder with py-rattler, which all packages share. Its wheel suits each newer Python. */
+  /**
+   * Returns the folder with py-rattler, which all packages share. Its name has no version of
+   * Python, because the same wheel also runs on newer ones.
+   */
   private static Path installer(String python, CacheFolder cache) throws IOException {
     String requirement = "py-rattler==" + INSTALLER_VERSION;
     return cache.filled(
